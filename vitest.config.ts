@@ -20,6 +20,7 @@ const SUITES = [
   ['kubernetes', /^test\/kubernetes\//],
   ['package', /^test\/package\//],
   ['upgrade', /^test\/upgrade\//],
+  ['web-heavy', /^test\/web\/.*\.heavy\./],
   ['web', /^test\/web\//],
   ['fast', /./],
 ] as const;
@@ -37,7 +38,7 @@ const LONGEST_FILES = [
   /sim\/(scenarios|proposer|backlog|coins|uneven|limits)|safety\/safety|members-guide/,
   /finality\.stress/,
   /containers\/members/,
-  /web\/(rules-lesson|wallets-lesson|learn|lab|money|network-blocks)/,
+  /web\/(rules-lesson|wallets-lesson|learn|lab|money|interruptions|survivors)/,
 ];
 
 /** Starts the longest files first, so that they are not left running alone at the end. */
@@ -138,6 +139,8 @@ export default defineConfig({
       project('upgrade', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
       // Loading Playwright again for each file would take seconds.
       project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
+      // Twelve nodes use both cores, and would leave a browser beside them too little time.
+      project('web-heavy', 8, { ...GROUPS.alone, globalSetup: BUILD, isolate: false }),
       project('package', 15, GROUPS.twoAtATime),
       project('containers', 10, { ...IN_CONTAINERS, globalSetup: [BUILD, IN_CONTAINERS.globalSetup] }),
       project('containers-page', 10, WITH_BROWSER),

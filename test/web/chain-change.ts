@@ -1,9 +1,8 @@
 import type { Browser, Page, Route } from 'playwright-core';
 import { expect } from 'vitest';
+import { SET_UP_MS } from './chapters.js';
 import type { OwnChain } from './own-chain.js';
 import { visitForTest } from './visit-for-test.js';
-
-const SWITCH_MS = 120_000;
 
 /**
  * Opens a chapter, and has a second tab take the nodes to the reader's chain. A write that the chapter began before
@@ -16,7 +15,7 @@ export async function changeChainUnder(browser: Browser, chain: OwnChain, chapte
     (await visitForTest(browser, cluster.url(node), { path, reducedMotion: 'reduce' })).page;
   const page = await open(1, `?learn=${chapter}`);
   const learn = page.locator('.learn');
-  await learn.locator('.task button.primary').waitFor({ timeout: SWITCH_MS });
+  await learn.locator('.task button.primary').waitFor({ timeout: SET_UP_MS });
   const other = await open(2, '');
 
   const held = Promise.withResolvers<Route>();

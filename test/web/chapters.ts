@@ -5,6 +5,9 @@ import { waitFor } from '../support/wait.js';
 /** Timeout for one chapter. Some chapters wait for a random event. */
 const CHAPTER_MS = 240_000;
 
+/** Timeout for a lesson's set-up, which restarts three nodes, and in the lesson "Network" starts nine more. */
+export const SET_UP_MS = 120_000;
+
 /** Steps that the reader performs outside the chapter's panel, keyed by the label of the button that precedes them. */
 const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
   'Alten Block öffnen': async (page) => {
@@ -27,9 +30,9 @@ const OUTSIDE: Readonly<Record<string, (page: Page) => Promise<void>>> = {
 
 /** Waits until the chapter offers its first step, and agrees on the way to end what an earlier test has left. */
 export async function firstStep(page: Page): Promise<void> {
-  await page.locator('.learn :is(.task, .loss-question)').waitFor();
+  await page.locator('.learn :is(.task, .loss-question)').waitFor({ timeout: SET_UP_MS });
   await acceptLosses(page);
-  await page.locator('.learn .task').waitFor();
+  await page.locator('.learn .task').waitFor({ timeout: SET_UP_MS });
 }
 
 async function acceptLosses(page: Page): Promise<void> {

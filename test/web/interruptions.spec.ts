@@ -2,17 +2,16 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openBrowser } from './browser.js';
 import { firstStep, play } from './chapters.js';
+import { playInterrupted } from './interrupted-chapter.js';
 import { openLesson } from './lesson-menu.js';
 import { link, startOnOwnChain, type OwnChain } from './own-chain.js';
 import { visitForTest } from './visit-for-test.js';
-
-const OTHER_LESSON = 'The lesson in another tab will stop.';
 
 let browser: Browser;
 let chain: OwnChain;
 
 beforeAll(async () => {
-  [browser, chain] = await Promise.all([openBrowser(), startOnOwnChain({ mayGrow: true })]);
+  [browser, chain] = await Promise.all([openBrowser(), startOnOwnChain()]);
 });
 afterAll(() => Promise.all([browser.close(), chain.stop()]));
 
@@ -20,65 +19,19 @@ async function open(path: string, node = 1): Promise<Page> {
   return (await visitForTest(browser, chain.cluster.url(node), { path, reducedMotion: 'reduce' })).page;
 }
 
-async function openChapter(number: number): Promise<Page> {
-  const page = await open(`?learn=${number}`);
-  await firstStep(page);
-  return page;
-}
-
-async function close(page: Page): Promise<void> {
-  await link(page, 'Close').click();
-  await chain.waitUntilBack();
-}
-
-/** Aborts the next read of each kind that the returned set lacks. */
-async function failEachReadOnce(page: Page): Promise<Set<string>> {
-  const failed = new Set<string>();
-  await page.route(/\/(status|lab|chain|forks|blocks|transactions|wallets|addresses|balances?)\b/, (route) => {
-    const request = route.request();
-    const kind = new URL(request.url()).pathname.replace(/\w{32,}|\d+/g, '');
-    if (request.method() !== 'GET' || request.resourceType() !== 'fetch' || failed.has(kind)) return route.fallback();
-    failed.add(kind);
-    return route.abort();
-  });
-  return failed;
-}
-
+// network-chain.heavy.spec.ts does the same with the lesson "Network".
 it.each([
   ['Blocks', 7],
   ['Money', 14],
   ['Rules', 15],
-  ['Network', 18],
 ])('a chapter of "%s" survives a second tab, failed reads and a restart, and spares my chain', async (_, number) => {
-  const page = await openChapter(number);
-  const other = await open('?learn=1', 2);
-  await other.getByText(OTHER_LESSON).waitFor();
-  await other.getByRole('button', { name: 'Keep it' }).click();
-  // This chapter needs no chain.
-  await other.goto(`${chain.cluster.url(2)}/?learn=17`);
-  await link(other, 'Close').click();
-  await other.getByRole('button', { name: 'Play with coins' }).click();
-  await other.getByText(OTHER_LESSON).waitFor();
-  await other.close();
-
-  const failed = await failEachReadOnce(page);
-  let steps = 0;
-  const interrupt = async (): Promise<void> => {
-    if (++steps === 2) {
-      for (const verb of ['kill', 'start']) await chain.cluster.post(1, `/lab/nodes/node-2/${verb}`);
-      await page.waitForResponse(`${chain.cluster.url(2)}/status`);
-    }
-    failed.clear();
-  };
-  expect(await play(page, 0, undefined, interrupt)).toContain('What just happened');
-  expect(steps).toBeGreaterThan(1);
-  expect(failed.size).toBeGreaterThan(0);
-  await close(page);
+  await playInterrupted(browser, chain, number);
 });
 
 it('a chapter stops with its miners when the lab is changed, and when another tab takes over', async () => {
   const { cluster } = chain;
-  const page = await openChapter(7);
+  const page = await open('?learn=7');
+  await firstStep(page);
   await page.locator('.learn .task button.primary').click();
   await expect.poll(async () => (await cluster.lab(1)).mining.mode).toBe('always');
   await cluster.post(1, '/lab/links/node-2', { delayMs: 50 });
@@ -98,7 +51,8 @@ it('a chapter stops with its miners when the lab is changed, and when another ta
 
   await link(page, 'Close').click();
   expect(await play(other)).toContain('What just happened');
-  await close(other);
+  await link(other, 'Close').click();
+  await chain.waitUntilBack();
 });
 
 it('the page reads a lab again whose response was lost', async () => {

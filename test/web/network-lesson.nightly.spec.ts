@@ -4,11 +4,9 @@ import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
-import { play } from './chapters.js';
+import { play, SET_UP_MS } from './chapters.js';
 import { setHidden } from './hide.js';
 import { begins, link, startOnOwnChain } from './own-chain.js';
-
-const SWITCH_MS = 120_000;
 
 it('a cluster plays the lesson "Network" to its end, and returns from free play to the reader\'s chain', async () => {
   const directory = removableDirectory();
@@ -24,7 +22,7 @@ it('a cluster plays the lesson "Network" to its end, and returns from free play 
   await cluster.agree(ownTip, 1, 2, 3);
   const { mining } = await cluster.lab(1);
   const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=network', reducedMotion: 'reduce' });
-  page.setDefaultTimeout(SWITCH_MS);
+  page.setDefaultTimeout(SET_UP_MS);
   const press = (name: string | RegExp): Promise<void> => page.getByRole('button', { name }).click();
 
   const endings = [
@@ -42,7 +40,7 @@ it('a cluster plays the lesson "Network" to its end, and returns from free play 
   await press('Play freely on the map');
   await page.getByText(/^All 14 nodes agree/).waitFor();
   await page.getByRole('group', { name: 'Select a node or a link' }).waitFor();
-  await expect.poll(async () => (await cluster.lab(1)).shape, { timeout: SWITCH_MS }).toBeUndefined();
+  await expect.poll(async () => (await cluster.lab(1)).shape, { timeout: SET_UP_MS }).toBeUndefined();
 
   await press('Back to my chain');
   await page.getByText('All 3 nodes agree on block 2.').waitFor();
@@ -73,7 +71,7 @@ it('counts the blocks of a race as the nodes of a cluster do, in a hidden tab an
   onTestFinished(async () => void (await Promise.all([browser.close(), chain.stop()])));
   const { cluster, status } = chain;
   const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=21' });
-  page.setDefaultTimeout(SWITCH_MS);
+  page.setDefaultTimeout(SET_UP_MS);
   const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
   await begins(page, 4);
   const urls = (await cluster.lab(1)).cluster!.nodes.map(({ url }) => url);

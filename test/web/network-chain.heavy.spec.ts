@@ -5,10 +5,10 @@ import type { Status } from '../../src/client/answers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser } from './browser.js';
-import { begins, link } from './own-chain.js';
+import { SET_UP_MS } from './chapters.js';
+import { playInterrupted } from './interrupted-chapter.js';
+import { begins, link, startOnOwnChain } from './own-chain.js';
 import { visitForTest } from './visit-for-test.js';
-
-const SWITCH_MS = 120_000;
 
 let browser: Browser;
 beforeAll(async () => {
@@ -41,7 +41,7 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   const { mining } = await cluster.lab(1);
 
   const page = await openLesson(cluster);
-  await page.locator('.learn .task').waitFor({ timeout: SWITCH_MS });
+  await page.locator('.learn .task').waitFor({ timeout: SET_UP_MS });
   const inLesson = await cluster.lab(1);
   expect(inLesson.cluster!.nodes.map(({ state }) => state)).toEqual(Array(12).fill('running'));
   expect(inLesson.chains!.find(({ isCurrent }) => isCurrent)).toMatchObject({
@@ -74,6 +74,12 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   const addedUrls = inLesson.cluster!.nodes.slice(3).map(({ url }) => url);
   expect(await Promise.all(addedUrls.map(isServing))).toEqual(Array(9).fill(false));
   expect(addedFolders()).toEqual([]);
+});
+
+it('a chapter of "Network" survives a second tab, failed reads and a restart, and spares my chain', async () => {
+  const chain = await startOnOwnChain({ mayGrow: true });
+  onTestFinished(chain.stop);
+  await playInterrupted(browser, chain, 18);
 });
 
 it('leaves a cluster that cannot add nodes as it is, and says so', async () => {
