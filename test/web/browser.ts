@@ -94,10 +94,7 @@ export async function visit(
       );
     // The page keeps polling a node that is down, to tell that from a proxy's interference.
     const isPollOfDeadNode = message.location().url.endsWith('/status') && message.text().includes('net::ERR_');
-    // A lesson renews its lease on a timer, and so may name the old chain just after the nodes have left it.
-    const isLateRenewal =
-      /\/lab\/leases\/\w+$/.test(message.location().url) && message.text().includes('status of 412');
-    if (message.type() === 'error' && !isExpected && !isPollOfDeadNode && !isLateRenewal) faults.push(message.text());
+    if (message.type() === 'error' && !isExpected && !isPollOfDeadNode) faults.push(message.text());
   });
   page.on('request', (request) => {
     const isForCache = request.resourceType() === 'fetch' && request.url().includes('/assets/');

@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openBrowser } from './browser.js';
 import { firstStep, play } from './chapters.js';
+import { setHidden } from './hide.js';
 import { playInterrupted } from './interrupted-chapter.js';
 import { openLesson } from './lesson-menu.js';
 import { link, startOnOwnChain, type OwnChain } from './own-chain.js';
@@ -52,6 +53,23 @@ it('a chapter stops with its miners when the lab is changed, and when another ta
   await link(page, 'Close').click();
   expect(await play(other)).toContain('What just happened');
   await link(other, 'Close').click();
+  await chain.waitUntilBack();
+});
+
+it('a chapter keeps the lab if its tab is hidden while it changes the chain', async () => {
+  const { cluster } = chain;
+  const page = await open('?learn=10');
+  await firstStep(page);
+  const before = await chain.status();
+  await page.locator('.learn').getByRole('button', { name: 'New chain' }).click();
+  await setHidden(page, true);
+  await cluster.onChain(({ name }) => name !== before.network);
+  const renewal = await page.waitForRequest(/\/lab\/leases\/\w+$/);
+  expect((await renewal.response())?.status()).toBe(200);
+
+  await setHidden(page, false);
+  await page.getByRole('button', { name: 'Let the nodes mine' }).waitFor();
+  await link(page, 'Close').click();
   await chain.waitUntilBack();
 });
 

@@ -1,4 +1,4 @@
-// Every write of the page names the chain that it is meant for, and a node that runs another chain refuses it.
+// A write of the page names the chain that it is meant for, and a node that runs another chain refuses it.
 import { computed, signal } from '@preact/signals';
 import type { Fetch } from '../../client/http/http.js';
 import { GENESIS_HEADER } from '../../common/genesis-header.js';
@@ -20,8 +20,9 @@ export function unpinChain(): void {
 
 export const hasLeftPinnedChain = computed(() => pinned.value !== undefined && pinned.value !== shownGenesis.value);
 
-export function meantGenesis(): string | undefined {
-  return pinned.peek() ?? shownGenesis.peek();
+/** @param isBackground whether the write also happens in a hidden tab, which may still show a chain that is gone. */
+export function meantGenesis(isBackground: boolean): string | undefined {
+  return pinned.peek() ?? (isBackground ? undefined : shownGenesis.peek());
 }
 
 const departures = signal(0);

@@ -180,7 +180,7 @@ export async function send<R extends Route>(
 ): Promise<AnswerOf<R>> {
   const { method, path, body } = requestOf(route, input);
   // The chain may change while the token dialog is open.
-  const fetch = fetchFor(node, meantGenesis(), keepalive);
+  const fetch = fetchFor(node, meantGenesis(isBackground), keepalive);
   if (!isBackground) noteWrite();
   for (;;) {
     const token = writeTokens.of(node) ?? readTokens.of(node);

@@ -27,7 +27,7 @@ function refuse(response: ServerResponse): void {
   response.writeHead(401).end('{"code":"unauthorized"}');
 }
 
-it('a write names the chain that the page shows, unless another is pinned', async () => {
+it('a write names the pinned chain, or else the one that the page shows, unless it is a background write', async () => {
   const url = await serve((incoming, response) =>
     response.end(JSON.stringify({ named: incoming.headers['minichain-genesis'] })),
   );
@@ -38,7 +38,9 @@ it('a write names the chain that the page shows, unless another is pinned', asyn
   pinChain();
   show('second');
   expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'first' });
+  expect(await send(url, 'POST /lab/check', {}, { isBackground: true })).toEqual({ named: 'first' });
   unpinChain();
+  expect(await send(url, 'POST /lab/check', {}, { isBackground: true })).toEqual({});
   expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'second' });
 });
 
