@@ -21,6 +21,7 @@ vi.mock(import('../../page/model/route.js'), async (original) => ({
   goTo: vi.fn<typeof goTo>(),
 }));
 vi.stubGlobal('scrollTo', () => {});
+vi.stubGlobal('document', { hidden: false });
 // Only the page's build has the module of lazily loaded texts. All of them are added here instead.
 vi.mock('../../page/language/language.jsx', () => ({ loadTexts: async () => {} }));
 addTexts(readLanguage('en'));

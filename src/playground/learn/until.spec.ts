@@ -1,0 +1,45 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { catchUp } from '../../page/streams/batches.js';
+import { until } from './until.js';
+
+const LATE_MS = 10_000;
+const tab = { hidden: false };
+const onLate = vi.fn<() => void>();
+let ended: AbortController;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  vi.stubGlobal('document', tab);
+  onLate.mockClear();
+  ended = new AbortController();
+});
+afterEach(() => {
+  ended.abort();
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+});
+
+it('does not count the time in a hidden tab, whose picture of the nodes stands still', async () => {
+  tab.hidden = true;
+  void until(() => false, ended.signal, LATE_MS, onLate);
+  await vi.advanceTimersByTimeAsync(5 * LATE_MS);
+  tab.hidden = false;
+  catchUp();
+  await vi.advanceTimersByTimeAsync(LATE_MS / 2);
+  expect(onLate).not.toHaveBeenCalled();
+
+  await vi.advanceTimersByTimeAsync(LATE_MS);
+  expect(onLate).toHaveBeenCalled();
+});
+
+it('is not late if the browser has delayed a poll until the tab is shown', async () => {
+  tab.hidden = true;
+  void until(() => false, ended.signal, LATE_MS, onLate);
+  await vi.advanceTimersByTimeAsync(0);
+  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 5 * LATE_MS);
+  tab.hidden = false;
+  catchUp();
+  await vi.advanceTimersToNextTimerAsync();
+  now.mockRestore();
+  expect(onLate).not.toHaveBeenCalled();
+});
