@@ -9,7 +9,8 @@ export type Condition = () => boolean | Promise<boolean>;
 
 /**
  * Polls until the condition is true or `ended` is aborted. A read that a node has not answered counts as false.
- * @param onLate is called after each failed poll once `lateMs` have passed in a visible tab. By default it throws an Error.
+ * @param onLate is called after each failed poll once `lateMs` have passed in a visible tab. By default it throws
+ * an Error.
  */
 export async function until(
   condition: Condition,
