@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { catchUp } from '../../page/streams/batches.js';
+import * as batches from '../../page/streams/batches.js';
 import { until } from './until.js';
 
 const LATE_MS = 10_000;
@@ -15,16 +15,16 @@ beforeEach(() => {
 });
 afterEach(() => {
   ended.abort();
+  vi.restoreAllMocks();
   vi.useRealTimers();
   vi.unstubAllGlobals();
 });
 
-it('does not count the time in a hidden tab, whose picture of the nodes stands still', async () => {
+it('does not count the time during which the tab is hidden', async () => {
   tab.hidden = true;
   void until(() => false, ended.signal, LATE_MS, onLate);
   await vi.advanceTimersByTimeAsync(5 * LATE_MS);
   tab.hidden = false;
-  catchUp();
   await vi.advanceTimersByTimeAsync(LATE_MS / 2);
   expect(onLate).not.toHaveBeenCalled();
 
@@ -36,10 +36,10 @@ it('is not late if the browser has delayed a poll until the tab is shown', async
   tab.hidden = true;
   void until(() => false, ended.signal, LATE_MS, onLate);
   await vi.advanceTimersByTimeAsync(0);
-  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 5 * LATE_MS);
+  vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 5 * LATE_MS);
   tab.hidden = false;
-  catchUp();
+  // The real `catchUp` would leave the fake time behind for other files in this worker.
+  vi.spyOn(batches, 'isCatchingUp').mockReturnValue(true);
   await vi.advanceTimersToNextTimerAsync();
-  now.mockRestore();
   expect(onLate).not.toHaveBeenCalled();
 });
