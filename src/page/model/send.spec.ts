@@ -27,7 +27,7 @@ function refuse(response: ServerResponse): void {
   response.writeHead(401).end('{"code":"unauthorized"}');
 }
 
-it('a write names the pinned chain, or else the one that the page shows, unless it is a background write', async () => {
+it('a write names the pinned chain; without one, only a foreground write names the chain that the page shows', async () => {
   const url = await serve((incoming, response) =>
     response.end(JSON.stringify({ named: incoming.headers['minichain-genesis'] })),
   );
