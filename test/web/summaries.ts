@@ -5,7 +5,12 @@ export const BROKEN_GERMAN = /undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b
 
 /** Each chapter in German, for a reader who always chooses the first answer. */
 export const FIRST_LESSON: readonly (readonly [number: number, title: string, summary: RegExp])[] = [
-  [1, 'Ein Block', /node-1 hatte deinen Eintrag zuerst, .* Block \d+ gefunden und deinen Eintrag hinein/s],
+  // A block that is found within milliseconds can reach the other nodes before its entry does.
+  [
+    1,
+    'Ein Block',
+    /node-1 hatte deinen Eintrag zuerst(, |\.\s+Er hat \d+\sms gewartet).* Block \d+ gefunden und deinen Eintrag hinein/s,
+  ],
   [2, 'Arbeit', /Der Computer hat [\d.]+ in .* die Zahl [\d.]+ den Hashwert 0000/],
   [
     3,
