@@ -86,10 +86,13 @@ describe('a class with phones', () => {
 
     await message.getByRole('button', { name: 'Hide name: Ada' }).click();
     await phone!.getByText('Your teacher has hidden your name.').waitFor();
+    // Ada's earlier blocks may have left the list of the last eight.
+    await phone!.getByRole('button', { name: 'Mine' }).click();
     await phones[1]!
       .getByText(/^guest \d+$/)
       .first()
       .waitFor();
+    await phone!.getByRole('button', { name: 'Stop mining' }).click();
     expect(faults).toEqual([]);
     await page.context().close();
   });
@@ -162,6 +165,23 @@ describe('a class with phones', () => {
     await phone.getByText('Waiting for work').waitFor();
     await show(false);
     await phone.getByText('Looking for block').waitFor();
+  });
+
+  it('stays within the request limit if the target is far too easy, as after a long break', async () => {
+    const phone = phones[2]!;
+    await phone.evaluate(() => {
+      const post = Reflect.get(Worker.prototype, 'postMessage');
+      Worker.prototype.postMessage = function (work?: object): void {
+        Reflect.apply(post, this, [work && { ...work, shareTarget: 'ff'.repeat(32) }]);
+      };
+    });
+    const statuses: number[] = [];
+    phone.on('response', (response) => void (response.url().endsWith('/found') && statuses.push(response.status())));
+    await phone.getByRole('button', { name: 'Mine' }).click();
+    // The room accepts a burst of 40.
+    await expect.poll(() => statuses.length).toBeGreaterThan(60);
+    expect(statuses).not.toContain(429);
+    await phone.getByRole('button', { name: 'Stop mining' }).click();
   });
 
   it('notifies a phone that it was removed', async () => {

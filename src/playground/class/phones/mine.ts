@@ -7,6 +7,11 @@ import { createScriptHasher, type Hasher } from './script-hasher.js';
  */
 const SLICE_MS = 40;
 const [MIN_SLICE, MAX_SLICE] = [50, 4_000_000];
+/**
+ * Least average time between two finds, which keeps them below the room's request limit. The room lowers the target of
+ * a phone that does not mine, so after a break almost every slice finds a nonce at once.
+ */
+const FIND_MS = 150;
 const SPEED_MS = 1_000;
 const SHOW_MS = 250;
 const MEASURE_MS = 200;
@@ -55,6 +60,8 @@ let slice = 500;
 let tried = 0;
 let sinceMs = 0;
 let shownMs = 0;
+/** The earliest time for the next find. */
+let dueMs = 0;
 
 const again = new MessageChannel();
 again.port1.addEventListener('message', () => {
@@ -62,7 +69,10 @@ again.port1.addEventListener('message', () => {
   const startedMs = performance.now();
   const offset = hasher.scan(next, slice);
   const tries = offset < 0 ? slice : offset + 1;
+  let restMs = 0;
   if (offset >= 0) {
+    restMs = Math.max(0, dueMs - startedMs);
+    dueMs = startedMs + restMs + FIND_MS;
     const nonce = (next + offset) >>> 0;
     postToPage({ kind: 'found', job, nonce, hash: shown.hashOf(nonce) });
   }
@@ -78,9 +88,14 @@ again.port1.addEventListener('message', () => {
     postToPage({ kind: 'speed', triesPerSecond: (tried * 1_000) / (nowMs - sinceMs) });
     [tried, sinceMs] = [0, nowMs];
   }
-  again.port2.postMessage(undefined);
+  if (restMs > 0) setTimeout(nextSlice, restMs);
+  else nextSlice();
 });
 again.port1.start();
+
+function nextSlice(): void {
+  again.port2.postMessage(undefined);
+}
 
 function resize(tookMs: number): void {
   slice = Math.min(MAX_SLICE, Math.max(MIN_SLICE, Math.round((slice * SLICE_MS) / Math.max(1, tookMs))));
@@ -95,7 +110,7 @@ function begin(wanted: ToMiner): void {
   next = Math.floor(Math.random() * 2 ** 32);
   if (!isIdle) return;
   [tried, sinceMs] = [0, performance.now()];
-  again.port2.postMessage(undefined);
+  nextSlice();
 }
 
 function bytesOf(hex: string): Uint8Array {
