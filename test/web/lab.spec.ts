@@ -49,9 +49,10 @@ describe('the lab of a cluster', () => {
     await page.getByRole('heading', { name: 'The network is split.' }).waitFor();
     await button(page, 'Stop mining and heal').click();
     await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
+    // If each side has one block, two nodes may both mine the block that ends the tie, which forks after block 1.
     await page
       .locator('.news')
-      .getByText(/^Reorganisation: node-\d.* changed branch after block 0: \d+ blocks? disconnected/)
+      .getByText(/^Reorganisation: node-\d.* changed branch after block [01]: \d+ blocks? disconnected/)
       .waitFor();
     for (const n of ALL) expect((await cluster.lab(n)).mining).toMatchObject({ mode: 'entries', hashRate: 0 });
     await cluster.agree((await cluster.get<Forks>(1, '/forks')).tip.hash, ...ALL);

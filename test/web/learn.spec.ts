@@ -49,7 +49,11 @@ describe('the chapters of the guided mode', () => {
     // What the chapter has set up itself is no reason to ask.
     await page.reload();
     await page.locator('.learn .task').waitFor();
-    await page.getByRole('treeitem', { name: /^Block 1,/ }).click();
+    // Two nodes may have found a block 1 at the same time.
+    await page
+      .getByRole('treeitem', { name: /^Block 1,/ })
+      .first()
+      .click();
     await page.getByRole('button', { name: 'Back to the experiment' }).click();
     await page.locator('.app:not(.detail)').waitFor();
     await page.getByRole('link', { name: 'Close' }).click();

@@ -66,12 +66,12 @@ it('a newcomer finds peers through one address, outlives its bootstrap node, and
   await step('Start the newcomer', 0);
   const arrived = await taskBefore('Go on');
   const [, addresses, peer = ''] =
-    /^node-13 asked node-12, got (\d+) more address(?:es)?, and connected to (node-\d+)/.exec(arrived) ?? [];
+    /^node-13 asked node-12, got (one|\d+) more address(?:es)?, and connected to (node-\d+)/.exec(arrived) ?? [];
   const { peers } = (await clientOf('node-13').ask('GET /peers', {})).body;
   const told = peers.filter(({ learntFrom }) => learntFrom === 'node-12');
   expect(told.map(({ id }) => id)).toContain(peer);
   // The bootstrap node may have named more since.
-  expect(Number(addresses)).toBeLessThanOrEqual(told.length);
+  expect(addresses === 'one' ? 1 : Number(addresses)).toBeLessThanOrEqual(told.length);
   expect(arrived).toContain('up to block 3.');
   await page.locator('.subject .map-links').getByText('Address from node-12:').waitFor();
   expect(await page.locator('.subject .map-picture .route').count()).toBe(0);
