@@ -62,10 +62,15 @@ let sinceMs = 0;
 let shownMs = 0;
 /** The earliest time for the next find. */
 let dueMs = 0;
+/** Whether a slice is scheduled. That can outlast the job, so new work must not start a second loop. */
+let isRunning = false;
 
 const again = new MessageChannel();
 again.port1.addEventListener('message', () => {
-  if (job === undefined || hasher === undefined) return;
+  if (job === undefined || hasher === undefined) {
+    isRunning = false;
+    return;
+  }
   const startedMs = performance.now();
   const offset = hasher.scan(next, slice);
   const tries = offset < 0 ? slice : offset + 1;
@@ -102,13 +107,13 @@ function resize(tookMs: number): void {
 }
 
 function begin(wanted: ToMiner): void {
-  const isIdle = job === undefined;
   job = wanted;
   if (job === undefined || hasher === undefined) return;
   for (const each of [hasher, shown]) each.setJob(bytesOf(job.header), bytesOf(job.shareTarget));
   // Start at a random nonce, so that reloading the page does not find the same nonces again.
   next = Math.floor(Math.random() * 2 ** 32);
-  if (!isIdle) return;
+  if (isRunning) return;
+  isRunning = true;
   [tried, sinceMs] = [0, performance.now()];
   nextSlice();
 }
