@@ -61,12 +61,17 @@ it('a chapter keeps the lab if its tab is hidden while it changes the chain', as
   const page = await open('?learn=10');
   await firstStep(page);
   const before = await chain.status();
-  await page.locator('.learn').getByRole('button', { name: 'New chain' }).click();
   await setHidden(page, true);
+  // In the worst case, the last that the page hears of the nodes is that all of them are stopping.
+  const view = await cluster.lab(1);
+  const nodes = view.cluster!.nodes.map((node) => ({ ...node, state: 'stopping' }));
+  await page.route('**/lab', (route) => route.fulfill({ json: { ...view, cluster: { ...view.cluster, nodes } } }));
+  await page.locator('.learn').getByRole('button', { name: 'New chain' }).click();
   await cluster.onChain(({ name }) => name !== before.network);
   const renewal = await page.waitForRequest(/\/lab\/leases\/\w+$/);
   expect((await renewal.response())?.status()).toBe(200);
 
+  await page.unrouteAll({ behavior: 'ignoreErrors' });
   await setHidden(page, false);
   await page.getByRole('button', { name: 'Let the nodes mine' }).waitFor();
   await link(page, 'Close').click();

@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { send } from '../../../page/model/rest.js';
 import type { LabCall } from './calls.js';
-import { lab, labUrl, readLab, runningNodes } from './lab.js';
+import { lab, labNodes, labUrl, readLab, runningNodes } from './lab.js';
 import TicksWorker from './ticks.ts?worker';
 
 export const LEASE = Math.random().toString(36).slice(2);
@@ -42,13 +42,15 @@ export function withLeasedKills(calls: readonly LabCall[]): LabCall[] {
 
 /**
  * Starts renewing this page's lease. Each renewal goes to every node last seen running. One node would not be enough,
- * because a page in a hidden tab does not learn when a node goes down.
+ * because a page in a hidden tab does not learn when a node goes down. Nor does it learn when the nodes return from a
+ * restart, so the renewal goes to all of them if none was running.
  */
 export function startLease(): void {
   if (ticks !== undefined) return;
   ticks = new TicksWorker();
   ticks.addEventListener('message', () => {
-    for (const { url } of runningNodes()) void renewAt(url).catch(() => undefined);
+    const running = runningNodes();
+    for (const { url } of running.length > 0 ? running : labNodes.peek()) void renewAt(url).catch(() => undefined);
   });
   addEventListener('pagehide', endWithPage);
 }
