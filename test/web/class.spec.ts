@@ -198,9 +198,12 @@ describe('a class with phones', () => {
     await projector.getByText('3 phones here').waitFor();
     await phone.goto(link);
     await phone.getByRole('button', { name: 'Mine' }).waitFor();
+    await phone.getByText('3 phones here').waitFor();
     await phone.context().close();
+    // The projector may still be showing the reload, during which the phone was gone too.
+    await waitFor('the room has lost Dora', async () => (await guestNamed('Dora')).lastSeenSeconds !== 0);
     await projector.getByText('2 phones here').waitFor();
-    expect(await projector.locator('.board .names').innerText()).not.toContain('Dora');
+    await expect.poll(() => projector.locator('.board .names').innerText()).not.toContain('Dora');
     await projector.context().close();
   });
 });
