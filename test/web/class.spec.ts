@@ -6,6 +6,7 @@ import { converged } from '../support/node-process.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
+import { setHidden } from './hide.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 
 /**
@@ -156,14 +157,9 @@ describe('a class with phones', () => {
 
   it('pauses mining while the page is hidden', async () => {
     const phone = phones[1]!;
-    const show = (isHidden: boolean): Promise<void> =>
-      phone.evaluate((value) => {
-        Object.defineProperty(document, 'hidden', { configurable: true, value });
-        document.dispatchEvent(new Event('visibilitychange'));
-      }, isHidden);
-    await show(true);
+    await setHidden(phone, true);
     await phone.getByText('Waiting for work').waitFor();
-    await show(false);
+    await setHidden(phone, false);
     await phone.getByText('Looking for block').waitFor();
   });
 
