@@ -124,6 +124,7 @@ function consensusInBrowser(): TestProjectInlineConfiguration {
 export default defineConfig({
   test: {
     sequence: { sequencer: LongestFirst },
+    tags: [{ name: 'costly', description: 'A further case that takes long. `.ci/run` runs it only with `--full`.' }],
     // Keeps the compiled test files and sources for the next run.
     fsModuleCache: true,
     coverage: {

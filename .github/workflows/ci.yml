@@ -16,7 +16,7 @@ jobs:
         with: { fetch-depth: 0 }
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
-      - run: sudo --preserve-env=PATH .ci/run ${{ matrix.stage }}
+      - run: sudo --preserve-env=PATH .ci/run --full ${{ matrix.stage }}
   macos:
     runs-on: macos-15
     timeout-minutes: 30

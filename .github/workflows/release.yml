@@ -16,7 +16,7 @@ jobs:
       - uses: actions/setup-node@v7
         with: { node-version: 26 }
       - run: scripts/release.sh check "$GITHUB_REF_NAME"
-      - run: sudo --preserve-env=PATH .ci/run
+      - run: sudo --preserve-env=PATH .ci/run --full
       - run: sudo --preserve-env=PATH .ci/run nightly
       - run: npm ci
       - run: npm run test:long

@@ -71,7 +71,7 @@ describe('connections that only occupy slots', () => {
     );
   });
 
-  it('from one host that keeps reopening them do not lock out other hosts', async () => {
+  it('from one host that keeps reopening them do not lock out other hosts', { tags: 'costly' }, async () => {
     const honest = pair();
     const { victim } = honest;
     const from = newHosts(1)(0);

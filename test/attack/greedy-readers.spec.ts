@@ -78,7 +78,7 @@ describe('peers that request as much as they can', () => {
     expect(peakMemoryMiB(honest.victim)).toBeLessThan(MAX_MEMORY_MIB);
   });
 
-  it('are throttled when they request headers', async () => {
+  it('are throttled when they request headers', { tags: 'costly' }, async () => {
     const honest = pair();
     for (let round = 0; round < scaled(1, 4); round++) await honest.victim.post('/mine', { blocks: 500 });
     const { blocks } = await honest.victim.get<{ blocks: readonly { hash: string }[] }>('/chain?limit=1&from=0');

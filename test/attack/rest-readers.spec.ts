@@ -122,7 +122,7 @@ describe('REST clients', () => {
     await honest.confirmsEntries();
   });
 
-  it('that poll or download many large blocks do not starve other clients', async () => {
+  it('that poll or download many large blocks do not starve other clients', { tags: 'costly' }, async () => {
     const honest = pair();
     const { victim } = honest;
     const ofMany = readers(victim, () => `/transactions/${entries[Math.floor(Math.random() * entries.length)]}`);

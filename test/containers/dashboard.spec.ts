@@ -59,7 +59,7 @@ async function expectTiles(home: Home, agreement: string, nodes: Tiles['nodes'] 
 }
 
 describeWithEngine('the home dashboard', () => {
-  it("shows each step of the README's tour, a lag, and a change of chain", async () => {
+  it("shows each step of the README's tour, a lag, and a change of chain", { tags: 'costly' }, async () => {
     const project = await ComposeProject.create('dashboard');
     project.variables['MINICHAIN_BLOCKCHAIN_DIFFICULTY'] = '1';
     await project.run("sed -i -E 's/(scrape_interval|scrape_timeout): .*/\\1: 1s/' deploy/prometheus/prometheus.yml");

@@ -48,7 +48,7 @@ describeWithEngine("the image's health check", () => {
     await reported(node, 'healthy', '"status"');
   });
 
-  it('fails on a 503, and shows the reasons', async () => {
+  it('fails on a 503, and shows the reasons', { tags: 'costly' }, async () => {
     const node = await start('MINICHAIN_NODE_DATA_DIR=/data/node exec minichain start');
     await reported(node, 'healthy');
     await exec(node, ['mv', '/data/node', '/data/moved']);
@@ -61,7 +61,7 @@ describeWithEngine("the image's health check", () => {
     expect(await check(empty)).toMatchObject({ exitCode: 1, output: expect.stringContaining('Connection refused') });
   });
 
-  it('ends by itself while the node is paused, and leaves no process', async () => {
+  it('ends by itself while the node is paused, and leaves no process', { tags: 'costly' }, async () => {
     const node = await start('echo $$ > /tmp/pid; exec minichain start');
     await reported(node, 'healthy');
     await exec(node, ['sh', '-c', 'kill -STOP $(cat /tmp/pid)']);

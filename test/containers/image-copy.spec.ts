@@ -74,7 +74,7 @@ describeWithEngine("the copy of the image's program", () => {
     expect(await clone.succeed(withoutLibrary('env -i a:b/.image/*/bin/node -p 6*7'))).toBe('42\n');
   });
 
-  it('suggests a container if it cannot start, without repeating a token', async () => {
+  it('suggests a container if it cannot start, without repeating a token', { tags: 'costly' }, async () => {
     const clone = await UnbuiltClone.create('fallback');
     clone.project.variables['MINICHAIN_HTTP_WRITE_TOKEN'] = 'secret-of-the-nodes';
     await clone.succeed('docker compose up -d --wait node1 && ./minichain submit first');

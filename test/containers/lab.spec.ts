@@ -149,44 +149,48 @@ describeWithEngine("Compose's service lab", () => {
     expect(await lab.minichain('search "before the"')).toContain('before the kill');
   });
 
-  it('keeps the nodes on the recorded chain without the lab, until all have ended or the chain is deleted', async () => {
-    const lab = await Lab.up('record', 'node1 node2 node3 lab');
-    await lab.expectAllRunning();
-    await lab.minichain('lab new-chain');
-    const own = await lab.chain();
-    await fetch(`${lab.project.url('node1')}/lab/new-chain`, { method: 'POST', body: '{"forLesson":true}' });
-    await expect.poll(() => lab.minichain('lab chains --json'), POLL).not.toMatch(/"isStarting": ?true/);
-    const lesson = await lab.chain();
+  it(
+    'keeps the nodes on the recorded chain without the lab, until all have ended or the chain is deleted',
+    { tags: 'costly' },
+    async () => {
+      const lab = await Lab.up('record', 'node1 node2 node3 lab');
+      await lab.expectAllRunning();
+      await lab.minichain('lab new-chain');
+      const own = await lab.chain();
+      await fetch(`${lab.project.url('node1')}/lab/new-chain`, { method: 'POST', body: '{"forLesson":true}' });
+      await expect.poll(() => lab.minichain('lab chains --json'), POLL).not.toMatch(/"isStarting": ?true/);
+      const lesson = await lab.chain();
 
-    await lab.compose('kill lab');
-    await lab.compose('restart node2 node3');
-    await lab.expectOnChain(lesson);
-    const starts = await lab.startCount();
-    await lab.compose('up -d lab');
-    await lab.expectAllRunning();
-    expect(await lab.startCount()).toBe(starts);
-    const { chains } = await lab.project.get<LabView>('node1', '/lab');
-    expect(chains?.find(({ isCurrent }) => isCurrent)).toMatchObject({ name: lesson, lesson: { returnsTo: own } });
+      await lab.compose('kill lab');
+      await lab.compose('restart node2 node3');
+      await lab.expectOnChain(lesson);
+      const starts = await lab.startCount();
+      await lab.compose('up -d lab');
+      await lab.expectAllRunning();
+      expect(await lab.startCount()).toBe(starts);
+      const { chains } = await lab.project.get<LabView>('node1', '/lab');
+      expect(chains?.find(({ isCurrent }) => isCurrent)).toMatchObject({ name: lesson, lesson: { returnsTo: own } });
 
-    await lab.compose(`exec -T lab rm -r /lab/data/chains/${lesson}`);
-    await lab.minichain('lab kill node-2');
-    await expect(lab.minichain('lab start node-2')).rejects.toThrow('has been deleted');
-    await lab.compose('kill lab');
-    await lab.expectOnChain('minichain');
-    expect(await lab.compose('exec -T node1 ls /lab/data/chains')).toBe(`${own}\n`);
+      await lab.compose(`exec -T lab rm -r /lab/data/chains/${lesson}`);
+      await lab.minichain('lab kill node-2');
+      await expect(lab.minichain('lab start node-2')).rejects.toThrow('has been deleted');
+      await lab.compose('kill lab');
+      await lab.expectOnChain('minichain');
+      expect(await lab.compose('exec -T node1 ls /lab/data/chains')).toBe(`${own}\n`);
 
-    await lab.compose('up -d lab');
-    await lab.expectAllRunning();
-    await lab.minichain(`lab chain ${own}`);
-    await lab.compose('restart');
-    await lab.expectAllRunning();
-    await lab.minichain(`lab chain ${own}`);
-    await lab.compose('kill');
-    await lab.compose('start node1 node2 node3');
-    await lab.expectOnChain('minichain');
-  });
+      await lab.compose('up -d lab');
+      await lab.expectAllRunning();
+      await lab.minichain(`lab chain ${own}`);
+      await lab.compose('restart');
+      await lab.expectAllRunning();
+      await lab.minichain(`lab chain ${own}`);
+      await lab.compose('kill');
+      await lab.compose('start node1 node2 node3');
+      await lab.expectOnChain('minichain');
+    },
+  );
 
-  it('fails `up` if a node does not come back, and still starts afterwards', async () => {
+  it('fails `up` if a node does not come back, and still starts afterwards', { tags: 'costly' }, async () => {
     const lab = await Lab.up('wake', 'node1 node2 node3 lab');
     await lab.expectAllRunning();
     await lab.minichain('lab kill node-2');
@@ -202,7 +206,7 @@ describeWithEngine("Compose's service lab", () => {
     await lab.expectAllRunning();
   });
 
-  it('takes its rules from the nodes, also when an overlay replaces them', async () => {
+  it('takes its rules from the nodes, also when an overlay replaces them', { tags: 'costly' }, async () => {
     const lab = await Lab.up('overlay', 'node1 node2 node3 lab');
     await lab.expectAllRunning();
     await lab.project.run(

@@ -32,7 +32,7 @@ describeWithEngine("a command for a node's data", () => {
     expect(await clone.succeed('./minichain cluster kill node-3')).toMatch(ended);
   });
 
-  it('takes the node that runs, and refuses if both could be meant, in a built clone', async () => {
+  it('takes the node that runs, and refuses if both could be meant, in a built clone', { tags: 'costly' }, async () => {
     const clone = await UnbuiltClone.create('choice');
     const { directory } = clone.project;
     for (const path of ['scripts', 'package.json']) cpSync(path, join(directory, path), { recursive: true });

@@ -8,25 +8,29 @@ import { UnbuiltClone } from './unbuilt-clone.js';
 
 const POLL = { timeout: 90_000, interval: 200 };
 
-it('./minichain follows docs/network.md under Compose, and prints URLs that work on the host', async () => {
-  const clone = await UnbuiltClone.create('network-page');
-  await clone.up();
-  await clone.follow('docs/network.md');
+it(
+  './minichain follows docs/network.md under Compose, and prints URLs that work on the host',
+  { tags: 'costly' },
+  async () => {
+    const clone = await UnbuiltClone.create('network-page');
+    await clone.up();
+    await clone.follow('docs/network.md');
 
-  await clone.project.run('docker compose kill node1');
-  const { text } = await clone.run('./minichain lab');
-  const rows = [...text.matchAll(/^(node-\d) +running +(\S+)$/gm)];
-  expect(
-    rows.map(([, nodeId]) => nodeId),
-    text,
-  ).toEqual(['node-2', 'node-3', 'node-4']);
-  for (const [, nodeId, url] of rows) expect(await (await fetch(`${url}/status`)).json()).toMatchObject({ nodeId });
+    await clone.project.run('docker compose kill node1');
+    const { text } = await clone.run('./minichain lab');
+    const rows = [...text.matchAll(/^(node-\d) +running +(\S+)$/gm)];
+    expect(
+      rows.map(([, nodeId]) => nodeId),
+      text,
+    ).toEqual(['node-2', 'node-3', 'node-4']);
+    for (const [, nodeId, url] of rows) expect(await (await fetch(`${url}/status`)).json()).toMatchObject({ nodeId });
 
-  const down = await clone.run('./minichain status');
-  expect(down).toEqual({ code: 3, text: expect.stringContaining('Reach one with `--node node-2`') });
-  expect(down.text).not.toContain('node1:');
-  expect(down.text).toContain('\n  docker compose start node1\n');
-});
+    const down = await clone.run('./minichain status');
+    expect(down).toEqual({ code: 3, text: expect.stringContaining('Reach one with `--node node-2`') });
+    expect(down.text).not.toContain('node1:');
+    expect(down.text).toContain('\n  docker compose start node1\n');
+  },
+);
 
 it("./minichain has the user's files, pipes and signals, and runs the course, without Node.js", async () => {
   const clone = await UnbuiltClone.create('files');

@@ -130,7 +130,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
     if (page === 'docs/coins.md') checkFeeTable(readFileSync(page, 'utf8'), printed);
   });
 
-  it("let every node win a block in the README's mining race, without any entry", async () => {
+  it("let every node win a block in the README's mining race, without any entry", { tags: 'costly' }, async () => {
     const racing = await ClusterProcess.startTemporary();
     onTestFinished(async () => void (await racing.stop()));
     const { text } = fencesOf('README.md').find((fence) => fence.text.includes('lab shares'))!;

@@ -74,6 +74,10 @@ describe('a release', () => {
     }
   });
 
+  it.each(['ci', 'release'])('includes the costly tests in the workflow %s', (name) => {
+    expect(readFileSync(`.github/workflows/${name}.yml`, 'utf8')).toContain('.ci/run --full');
+  });
+
   it('installs the packages before the first step that builds', () => {
     const { jobs } = parse(readFileSync('.github/workflows/release.yml', 'utf8')) as Workflow;
     const commands = jobs['release']!.steps.flatMap(({ run }) => run ?? []);
@@ -133,7 +137,7 @@ describe('a release', () => {
     );
   });
 
-  it('cannot be created with `npm pack`, which fails and names the right command', () => {
+  it('cannot be created with `npm pack`, which fails and names the right command', { tags: 'costly' }, () => {
     const { status, stderr } = spawnSync('npm', ['pack'], { encoding: 'utf8' });
     expect(status).not.toBe(0);
     expect(stderr).toContain('run scripts/release.sh package instead');

@@ -94,7 +94,7 @@ describe.skipIf(isolation.isMissing)(`marking a class${isolation.note}`, () => {
     ['mine-your-name', 'mine.py'],
     ['selfish-miner', 'selfish.py'],
     ['own-node', 'my_node.py'],
-  ])('does not mark a program for %s that gives no valid answer', async (name, file) => {
+  ])('does not mark a program for %s that gives no valid answer', { tags: 'costly' }, async (name, file) => {
     const { code, rows } = await markAll(name, { [`ada/${file}`]: 'import absent', [`bob/${file}`]: 'print("Hi")' });
     expect([code, ...rows]).toEqual([
       1,
@@ -117,7 +117,7 @@ describe.skipIf(isolation.isMissing)(`marking a class${isolation.note}`, () => {
     ]);
   });
 
-  it("gives the selfish miner's share and the formula's as numbers", async () => {
+  it("gives the selfish miner's share and the formula's as numbers", { tags: 'costly' }, async () => {
     const folder = await solve('selfish-miner', '$&');
     const files = { 'ada/selfish.py': readFileSync(join(folder, 'selfish.py'), 'utf8') };
     const { text } = await markAll('selfish-miner', files, '--json', '--seed', '1', '--seconds', '110');
@@ -183,11 +183,11 @@ describe.skipIf(need.isMissing)(`marking${need.note}`, () => {
     ['never responds', 'sleep 600', 1, /it did nothing for 20 seconds.*line\s+break.*flush/s],
     ['prints nonsense', 'echo hello; sleep 600', 60, /it printed `hello`, not \{"action".*standard\s+error/s],
   ];
-  const costlyFailures: typeof failures = [
+  const longFailures: typeof failures = [
     ['prints endlessly', 'cat /dev/zero', 1, /1 second of CPU time/],
     ['fills the disk', 'for n in 1 2 3; do head -c 70000000 /dev/zero >$n; done; sleep 600', 60, /more than 200 MB/],
   ];
-  it.each([...failures, ...scaled([], costlyFailures)])(
+  it.each([...failures, ...scaled([], longFailures)])(
     'explains the failure of a program that %s',
     async (_, command, seconds, expected) => {
       const folder = temporaryDirectory();

@@ -129,7 +129,7 @@ describe('minichain backup and restore', () => {
     }
   });
 
-  it('reports each failure in one line', async () => {
+  it('reports each failure in one line', { tags: 'costly' }, async () => {
     const directory = removableDirectory();
     onTestFinished(() => directory.remove());
     const path = (name: string): string => join(directory.path, name);

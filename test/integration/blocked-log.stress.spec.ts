@@ -136,26 +136,30 @@ describe('a node whose log cannot be written', () => {
     expect(await stop(node)).toBe(0);
   });
 
-  it('keeps working while the pipe is not read, and reports the dropped lines once reading resumes', async () => {
-    const reader = pipe();
-    const node = await start(reader.writer);
-    await waitFor(
-      'lines are dropped',
-      async () => {
-        await mine(node, 500);
-        return (await dropped(node)) > 0;
-      },
-      FILL_MS,
-    );
-    let log = '';
-    await waitFor('the log reports the number of dropped lines', () => {
-      log += reader.read();
-      return /"msg":"\d+ log lines were dropped/.test(log);
-    });
-    expect(log.match(/log lines? (was|were) dropped/g)).toHaveLength(1);
-    for (const line of log.split('\n').slice(0, -1)) expect(() => JSON.parse(line)).not.toThrow();
-    expect(await stop(node)).toBe(0);
-  });
+  it(
+    'keeps working while the pipe is not read, and reports the dropped lines once reading resumes',
+    { tags: 'costly' },
+    async () => {
+      const reader = pipe();
+      const node = await start(reader.writer);
+      await waitFor(
+        'lines are dropped',
+        async () => {
+          await mine(node, 500);
+          return (await dropped(node)) > 0;
+        },
+        FILL_MS,
+      );
+      let log = '';
+      await waitFor('the log reports the number of dropped lines', () => {
+        log += reader.read();
+        return /"msg":"\d+ log lines were dropped/.test(log);
+      });
+      expect(log.match(/log lines? (was|were) dropped/g)).toHaveLength(1);
+      for (const line of log.split('\n').slice(0, -1)) expect(() => JSON.parse(line)).not.toThrow();
+      expect(await stop(node)).toBe(0);
+    },
+  );
 
   it('stops cleanly while the pipe is not read', async () => {
     const reader = pipe();

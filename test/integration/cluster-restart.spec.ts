@@ -91,39 +91,47 @@ it.each([
   await expect.poll(() => cluster.output, { timeout: 90_000 }).toContain('three nodes connected');
 });
 
-it('a data folder that is named coins finds its own chains, and not those of its neighbour', async () => {
-  const { path, start } = restartable();
-  const newChain = async (dataDir: string, ...options: string[]): Promise<string> => {
-    const cluster = await start('--data-dir', dataDir, ...options);
-    return /lab-\d+-\d+/.exec((await cluster.command(1, 'lab', 'new-chain')).text)![0];
-  };
-  const ofNeighbour = await newChain(path);
-  const own = await newChain(join(path, 'coins'), '--coins');
-  const { text } = await (await start('--data-dir', join(path, 'coins'))).command(1, 'lab', 'chains');
-  expect(text).toContain(own);
-  expect(text).not.toContain(ofNeighbour);
-});
+it(
+  'a data folder that is named coins finds its own chains, and not those of its neighbour',
+  { tags: 'costly' },
+  async () => {
+    const { path, start } = restartable();
+    const newChain = async (dataDir: string, ...options: string[]): Promise<string> => {
+      const cluster = await start('--data-dir', dataDir, ...options);
+      return /lab-\d+-\d+/.exec((await cluster.command(1, 'lab', 'new-chain')).text)![0];
+    };
+    const ofNeighbour = await newChain(path);
+    const own = await newChain(join(path, 'coins'), '--coins');
+    const { text } = await (await start('--data-dir', join(path, 'coins'))).command(1, 'lab', 'chains');
+    expect(text).toContain(own);
+    expect(text).not.toContain(ofNeighbour);
+  },
+);
 
-it('after a restart with or without --coins, the advice leads to the coins that were mined', async () => {
-  const { start } = restartable();
-  let cluster = await start();
-  const [name] = /lab-\d+-\d+/.exec((await cluster.command(1, 'lab', 'new-chain', '--coins')).text)!;
-  await cluster.command(1, 'mine', '1', '--to', 'alice');
+it(
+  'after a restart with or without --coins, the advice leads to the coins that were mined',
+  { tags: 'costly' },
+  async () => {
+    const { start } = restartable();
+    let cluster = await start();
+    const [name] = /lab-\d+-\d+/.exec((await cluster.command(1, 'lab', 'new-chain', '--coins')).text)!;
+    await cluster.command(1, 'mine', '1', '--to', 'alice');
 
-  cluster = await start();
-  const advice = (await cluster.command(1, 'balance', 'alice')).text;
-  expect(advice).toContain(`\n  minichain lab chain ${name}\n`);
-  expect(advice + cluster.output).not.toMatch(/new-chain|cluster .*--coins\n/);
+    cluster = await start();
+    const advice = (await cluster.command(1, 'balance', 'alice')).text;
+    expect(advice).toContain(`\n  minichain lab chain ${name}\n`);
+    expect(advice + cluster.output).not.toMatch(/new-chain|cluster .*--coins\n/);
 
-  cluster = await start('--coins');
-  expect(cluster.output).toContain(`\n  minichain lab chain ${name} --url`);
-  await cluster.mine(1, 1);
-  await cluster.command(1, 'lab', 'chain', name);
-  expect((await cluster.command(1, 'balance', 'alice')).text).toMatch(/^alice .* 50 +0$/m);
+    cluster = await start('--coins');
+    expect(cluster.output).toContain(`\n  minichain lab chain ${name} --url`);
+    await cluster.mine(1, 1);
+    await cluster.command(1, 'lab', 'chain', name);
+    expect((await cluster.command(1, 'balance', 'alice')).text).toMatch(/^alice .* 50 +0$/m);
 
-  cluster = await start();
-  expect(cluster.output).toMatch(/and then: minichain cluster .*--coins\n/);
-});
+    cluster = await start();
+    expect(cluster.output).toMatch(/and then: minichain cluster .*--coins\n/);
+  },
+);
 
 it('cluster --coins uses the [coins] settings, and ends its start with where to go next', async () => {
   const { path, start } = restartable('[coins]\nreward = 100');

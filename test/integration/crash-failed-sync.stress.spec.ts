@@ -80,38 +80,49 @@ describe.skipIf(compiler.isMissing)(`a failed sync${compiler.note}`, () => {
     await expectToSurvivePowerCut(node, [before, await postFinal(node, 'after')]);
   });
 
-  it('of the database file in the checkpoint worker stops the node, which restarts only once readers have left', async () => {
-    const node = await start({ BLOCKCHAIN_AUTO_MINE: 'false' });
-    const reader = new Sqlite(join(node.dataDir, 'node.db'), { readonly: true });
-    onTestFinished(() => void reader.close());
-    reader.pragma('user_version');
-    failNextSync('node.db', 'EIO', 'worker');
-    const first = await node.submit('first');
-    const data = Array.from({ length: 50 }, (_, index) => `${index} ${'x'.repeat(15_000)}`);
-    await waitFor('the WAL is long enough for a checkpoint', async () => {
-      await node.post('/blocks', { data }).catch(() => {});
-      return node.exit !== null;
-    });
-    await expectStop(node);
-    await expect(node.spawn().ready()).rejects.toThrow('after an unclean stop, the node needs the database to itself');
-    reader.close();
-    await node.spawn().ready();
-    await expectToSurvivePowerCut(node, [first, await node.submit('after')]);
-  });
+  it(
+    'of the database file in the checkpoint worker stops the node, which restarts only once readers have left',
+    { tags: 'costly' },
+    async () => {
+      const node = await start({ BLOCKCHAIN_AUTO_MINE: 'false' });
+      const reader = new Sqlite(join(node.dataDir, 'node.db'), { readonly: true });
+      onTestFinished(() => void reader.close());
+      reader.pragma('user_version');
+      failNextSync('node.db', 'EIO', 'worker');
+      const first = await node.submit('first');
+      const data = Array.from({ length: 50 }, (_, index) => `${index} ${'x'.repeat(15_000)}`);
+      await waitFor('the WAL is long enough for a checkpoint', async () => {
+        await node.post('/blocks', { data }).catch(() => {});
+        return node.exit !== null;
+      });
+      await expectStop(node);
+      await expect(node.spawn().ready()).rejects.toThrow(
+        'after an unclean stop, the node needs the database to itself',
+      );
+      reader.close();
+      await node.spawn().ready();
+      await expectToSurvivePowerCut(node, [first, await node.submit('after')]);
+    },
+  );
 
-  it('during shutdown gives exit code 1, and during the next start prevents that start', async () => {
-    const node = await start({});
-    const id = await node.submit('kept');
-    failNextSync('node.db');
-    await node.kill('SIGTERM');
-    await expectStop(node);
-    failNextSync('node.db');
-    await expect(node.spawn().ready()).rejects.toThrow('cannot be used: disk I/O error');
-    await expectToSurvivePowerCut(await node.spawn().ready(), [id]);
-  });
+  it(
+    'during shutdown gives exit code 1, and during the next start prevents that start',
+    { tags: 'costly' },
+    async () => {
+      const node = await start({});
+      const id = await node.submit('kept');
+      failNextSync('node.db');
+      await node.kill('SIGTERM');
+      await expectStop(node);
+      failNextSync('node.db');
+      await expect(node.spawn().ready()).rejects.toThrow('cannot be used: disk I/O error');
+      await expectToSurvivePowerCut(await node.spawn().ready(), [id]);
+    },
+  );
 
   it.each(['versions.json.new', 'keys/acme'])(
     'of %s stops a node that replaces its lost versions.json',
+    { tags: 'costly' },
     async (path) => {
       const node = await startMember();
       const versions = readFileSync(inFolder('versions.json'), 'utf8');

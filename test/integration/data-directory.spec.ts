@@ -122,7 +122,7 @@ describe("another program's lock on the database", () => {
     expect(node.output).not.toMatch(/disk|damage|corrupt|SQLITE_/);
   });
 
-  it('does not make the node forget a peer that it met meanwhile', async () => {
+  it('does not make the node forget a peer that it met meanwhile', { tags: 'costly' }, async () => {
     const [a, b] = [await processes.create('node-1'), await processes.create('node-2')];
     await b.spawn([a]).ready();
     const other = new Sqlite(join(b.dataDir, 'node.db'));
@@ -136,7 +136,7 @@ describe("another program's lock on the database", () => {
     other.close();
   });
 
-  it('does not keep out blocks from peers after it is released', async () => {
+  it('does not keep out blocks from peers after it is released', { tags: 'costly' }, async () => {
     const [a, b] = [await processes.create('node-1'), await processes.create('node-2')];
     await Promise.all([a.spawn().ready(), b.spawn([a]).ready()]);
     await b.connectedTo(a);

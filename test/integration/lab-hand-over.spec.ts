@@ -87,7 +87,7 @@ it('the folder stays if a payment needs a heavier branch that only the added nod
   expect(addedDirectories()).toHaveLength(2);
 });
 
-it('a chain change fails if it has to keep a folder', async () => {
+it('a chain change fails if it has to keep a folder', { tags: 'costly' }, async () => {
   cluster = await cluster.startAgain();
   await run(1, 'lab new-chain');
   await addIsolatedNode();

@@ -152,13 +152,7 @@ async function expectSameAfterRestart(node: ModelNode): Promise<void> {
   expect(after.beforeShares).toEqual(beforeShares);
 }
 
-// Each walk keeps to a few commands, because faults show when related commands follow each other on one node.
-it.each<[string, Step[]]>([
-  ['mining', [shares, mining, mining, downOrUp]],
-  ['limits', [limit, breakAway, breakAway, breakAway, downOrUp]],
-  ['links', [downOrUp, partition, downOrUp, partition, link, heal, partition]],
-  ['all commands', [shares, mining, limit, partition, link, shape, heal, add, add, downOrUp]],
-])('the nodes follow a random walk over %s, also after a restart', async (_, steps) => {
+async function walk(steps: readonly Step[]): Promise<void> {
   dice = new SeededRandom(drawSeed());
   history = [];
   onTestFailed(() => console.log(history.join('\n')));
@@ -171,4 +165,14 @@ it.each<[string, Step[]]>([
     await expectAgreement();
     await expectSameAfterRestart(node.state === 'running' ? node : dice.pick(model.running));
   }
-});
+}
+
+// These walks keep to a few commands, because faults show when related commands follow each other on one node.
+it.each<[string, Step[]]>([
+  ['mining', [shares, mining, mining, downOrUp]],
+  ['limits', [limit, breakAway, breakAway, breakAway, downOrUp]],
+  ['links', [downOrUp, partition, downOrUp, partition, link, heal, partition]],
+])('the nodes follow a random walk over %s, also after a restart', { tags: 'costly' }, (_, steps) => walk(steps));
+
+it('the nodes follow a random walk over all commands, also after a restart', () =>
+  walk([shares, mining, limit, partition, link, shape, heal, add, add, downOrUp]));

@@ -64,7 +64,7 @@ describe.skipIf(linux.isMissing)(`a node's lifecycle${linux.note}`, () => {
     await expectToEndWithNpx(signal);
   });
 
-  it('a node started by a shell outlives it, even with inherited npm variables', async () => {
+  it('a node started by a shell outlives it, even with inherited npm variables', { tags: 'costly' }, async () => {
     Object.assign(env, { npm_lifecycle_event: 'code', npm_execpath: '/usr/lib/npm-cli.js' });
     const pid = await start('/bin/sh', ['-c', `${MINICHAIN} start & wait`]);
     await kill('SIGKILL');

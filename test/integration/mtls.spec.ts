@@ -132,22 +132,26 @@ describe('nodes with mTLS', () => {
     expect(refusals(honest)[0]).toContain('it presented no certificate');
   });
 
-  it('let a node without TLS explain in its log, /peers and /status why it has no peers', async () => {
-    const honest = await (await certified('honest')).spawn().ready();
-    const plain = await createNode('plain', {});
-    await plain.spawn([honest]).ready();
-    const expected =
-      "it uses TLS, but this node does not: create a certificate from that network's authority with `minichain certs`";
-    await waitFor('the refusal is logged', () => refusals(plain).length > 0);
-    expect(refusals(plain)[0]).toContain(`Peer at ${honest.p2pAddress} not accepted: ${expected}`);
-    await waitFor('the node has tried again', () => plain.output.split('Session not opened').length > 3);
-    // Repeated refusals are logged at debug level.
-    expect(refusals(plain).filter((line) => line.includes('WARN'))).toHaveLength(1);
-    const { peers } = await plain.get<{ peers: { problem: string }[] }>('/peers');
-    expect(peers[0]!.problem).toContain(expected);
-    const status = await plain.get<{ peers: { problem: string } }>('/status');
-    expect(status.peers.problem).toContain(`${honest.p2pAddress}: ${expected}`);
-  });
+  it(
+    'let a node without TLS explain in its log, /peers and /status why it has no peers',
+    { tags: 'costly' },
+    async () => {
+      const honest = await (await certified('honest')).spawn().ready();
+      const plain = await createNode('plain', {});
+      await plain.spawn([honest]).ready();
+      const expected =
+        "it uses TLS, but this node does not: create a certificate from that network's authority with `minichain certs`";
+      await waitFor('the refusal is logged', () => refusals(plain).length > 0);
+      expect(refusals(plain)[0]).toContain(`Peer at ${honest.p2pAddress} not accepted: ${expected}`);
+      await waitFor('the node has tried again', () => plain.output.split('Session not opened').length > 3);
+      // Repeated refusals are logged at debug level.
+      expect(refusals(plain).filter((line) => line.includes('WARN'))).toHaveLength(1);
+      const { peers } = await plain.get<{ peers: { problem: string }[] }>('/peers');
+      expect(peers[0]!.problem).toContain(expected);
+      const status = await plain.get<{ peers: { problem: string } }>('/status');
+      expect(status.peers.problem).toContain(`${honest.p2pAddress}: ${expected}`);
+    },
+  );
 
   it.each(['HTTP', 'HTTPS'])('recognise a REST port with %s that was given as a peer', async (protocol) => {
     const { cert, key } = await others.hostFiles(processes.path);
@@ -163,7 +167,7 @@ describe('nodes with mTLS', () => {
     }
   });
 
-  it('point to the firewall if a port is blocked', async () => {
+  it('point to the firewall if a port is blocked', { tags: 'costly' }, async () => {
     const silent = await openSilentPort();
     onTestFinished(() => silent.stop());
     const node = (await certified('honest')).spawn([{ p2pAddress: `127.0.0.1:${silent.port}` }]);

@@ -98,7 +98,7 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
     expect(await cluster.get<Status>(2, '/status')).toHaveProperty('height', 0);
   });
 
-  it('is not penalised in forks of more than 2,000 blocks, whichever side wins', async () => {
+  it('is not penalised in forks of more than 2,000 blocks, whichever side wins', { tags: 'costly' }, async () => {
     const [anna, ben] = await Promise.all([startNode('anna'), startNode('ben')]);
     const ada = joinWith(['--peer', joinTextOf(anna.p2pAddress)]);
     await ada.says('Connected to anna.');

@@ -66,7 +66,7 @@ describe('npm run', () => {
     expect(err).toContain(message);
   });
 
-  it('sim --verbs lists each action with its virtual time', () => {
+  it('sim --verbs lists each action with its virtual time', { tags: 'costly' }, () => {
     const { code, out } = run('sim', '--verbs', '--scenario', 'late-joiners', '--nodes', '3', '--seed', '1');
     expect(code).toBe(0);
     const [, ...verbs] = out.split('\n').filter((line) => / s {2}/.test(line) || line.startsWith('seed'));

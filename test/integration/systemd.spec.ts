@@ -55,22 +55,26 @@ describe.skipIf(isMissing)(`the service of deploy/systemd, run by systemd${note}
     expect([await property('Result'), await property('ExecMainStatus')]).toEqual(['success', '0']);
   });
 
-  it("lets root back up, restore and reindex from any directory, and the node's user still owns the data", async () => {
-    await start();
-    await ok('minichain', 'submit', 'an entry');
-    const backup = await ok('minichain', 'backup', 'node.backup', '--config', CONFIG);
-    expect(backup).toContain(`Backed up ${DATA} to node.backup`);
-    await ok('systemctl', 'stop', 'minichain');
-    await ok('rm', '-r', DATA);
-    const restored = await ok('minichain', 'restore', 'node.backup', '--config', CONFIG);
-    expect(restored).toContain(`Restored ${DATA} from node.backup`);
-    await start();
-    expect(await search('an entry')).toMatch(/^entry /m);
-    await ok('systemctl', 'stop', 'minichain');
-    expect(await ok('minichain', 'reindex', '--config', CONFIG)).toContain(`Reindexed ${DATA}`);
-    await start();
-    expect(await search('an entry')).toMatch(/^entry /m);
-    expect(await ok('find', DATA, '!', '-user', 'minichain')).toBe('');
-    expect(await property('NRestarts')).toBe('0');
-  });
+  it(
+    "lets root back up, restore and reindex from any directory, and the node's user still owns the data",
+    { tags: 'costly' },
+    async () => {
+      await start();
+      await ok('minichain', 'submit', 'an entry');
+      const backup = await ok('minichain', 'backup', 'node.backup', '--config', CONFIG);
+      expect(backup).toContain(`Backed up ${DATA} to node.backup`);
+      await ok('systemctl', 'stop', 'minichain');
+      await ok('rm', '-r', DATA);
+      const restored = await ok('minichain', 'restore', 'node.backup', '--config', CONFIG);
+      expect(restored).toContain(`Restored ${DATA} from node.backup`);
+      await start();
+      expect(await search('an entry')).toMatch(/^entry /m);
+      await ok('systemctl', 'stop', 'minichain');
+      expect(await ok('minichain', 'reindex', '--config', CONFIG)).toContain(`Reindexed ${DATA}`);
+      await start();
+      expect(await search('an entry')).toMatch(/^entry /m);
+      expect(await ok('find', DATA, '!', '-user', 'minichain')).toBe('');
+      expect(await property('NRestarts')).toBe('0');
+    },
+  );
 });

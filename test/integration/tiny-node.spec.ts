@@ -191,45 +191,52 @@ describe('beside one real node', () => {
     return blocks;
   }
 
-  it("is a late node's only source of 3,000 blocks and many entries, fetches the blocks back, and is banned only if changed", async () => {
-    const blocks = longChain(3000);
-    expect(new Set(blocks.map(({ header }) => header.bits)).size).toBeGreaterThan(2);
-    const source = await startListening(RULES);
-    const feeder = await connect(source.p2pAddress, params);
-    const verdicts = await Promise.all(blocks.map(({ bytes }) => verdictOf(feeder, bytes, params)));
-    expect(new Set(verdicts)).toEqual(new Set([ACCEPTED]));
-    const post = (): void => {
-      const texts = Array.from({ length: 2200 }, (_, n) => (n < 140 ? 'x'.repeat(16_384) : 'small'));
-      const transactions = texts.map((text) => ({ raw: entry(text).bytes }));
-      feeder.session.notify({ $case: 'newTransactions', value: { transactions } });
-    };
-    post();
-    await source.tiny.says('2200 entries from test-peer');
+  it(
+    "is a late node's only source of 3,000 blocks and many entries, fetches the blocks back, and is banned only if changed",
+    { tags: 'costly' },
+    async () => {
+      const blocks = longChain(3000);
+      expect(new Set(blocks.map(({ header }) => header.bits)).size).toBeGreaterThan(2);
+      const source = await startListening(RULES);
+      const feeder = await connect(source.p2pAddress, params);
+      const verdicts = await Promise.all(blocks.map(({ bytes }) => verdictOf(feeder, bytes, params)));
+      expect(new Set(verdicts)).toEqual(new Set([ACCEPTED]));
+      const post = (): void => {
+        const texts = Array.from({ length: 2200 }, (_, n) => (n < 140 ? 'x'.repeat(16_384) : 'small'));
+        const transactions = texts.map((text) => ({ raw: entry(text).bytes }));
+        feeder.session.notify({ $case: 'newTransactions', value: { transactions } });
+      };
+      post();
+      await source.tiny.says('2200 entries from test-peer');
 
-    const real = await (await processes.create('real')).spawn([source]).ready();
-    const hasAll = (tip: string | undefined, pending: number): Promise<boolean> =>
-      waitFor(`the real node has ${pending} pending entries`, async () => {
-        const status = await real.get<{ tip: string }>('/status');
-        return status.tip === tip && (await real.get<{ transactions: number }>('/mempool')).transactions === pending;
-      });
-    await hasAll(blocks.at(-1)?.hash, 2200);
-    // These reach it by gossip, and exceed both limits of one message.
-    post();
-    await hasAll(blocks.at(-1)?.hash, 4400);
+      const real = await (await processes.create('real')).spawn([source]).ready();
+      const hasAll = (tip: string | undefined, pending: number): Promise<boolean> =>
+        waitFor(`the real node has ${pending} pending entries`, async () => {
+          const status = await real.get<{ tip: string }>('/status');
+          return status.tip === tip && (await real.get<{ transactions: number }>('/mempool')).transactions === pending;
+        });
+      await hasAll(blocks.at(-1)?.hash, 2200);
+      // These reach it by gossip, and exceed both limits of one message.
+      post();
+      await hasAll(blocks.at(-1)?.hash, 4400);
 
-    const late = startTiny([...RULES, '--peer', real.p2pAddress, '--name', 'late']);
-    await late.says('The tip is now block 3000 ');
-    source.tiny.type('relayed by the real node');
-    await late.says('An entry from real waits for a block: "relayed by the real node"');
-    late.type('/mine');
-    await source.tiny.says('The tip is now block 3001 ');
-    await expectNoPenalty(real);
+      const late = startTiny([...RULES, '--peer', real.p2pAddress, '--name', 'late']);
+      await late.says('The tip is now block 3000 ');
+      source.tiny.type('relayed by the real node');
+      await late.says('An entry from real waits for a block: "relayed by the real node"');
+      late.type('/mine');
+      await source.tiny.says('The tip is now block 3001 ');
+      await expectNoPenalty(real);
 
-    const greedy = startTiny([...RULES, '--peer', real.p2pAddress], changedCopy('REQUESTED = 512', 'REQUESTED = 513'));
-    await greedy.says('Reason: banned');
-    await greedy.says('oversized-message');
-    await greedy.says('minichain bans remove tiny');
-  });
+      const greedy = startTiny(
+        [...RULES, '--peer', real.p2pAddress],
+        changedCopy('REQUESTED = 512', 'REQUESTED = 513'),
+      );
+      await greedy.says('Reason: banned');
+      await greedy.says('oversized-message');
+      await greedy.says('minichain bans remove tiny');
+    },
+  );
 
   /** Returns a folder with a tiny node in whose source one text is replaced. */
   function changedCopy(text: string, replacement: string): string {

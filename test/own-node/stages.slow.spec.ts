@@ -38,7 +38,7 @@ describe.skipIf(need.isMissing)(`the stages${need.note}`, () => {
     expect(text).toMatch(/assignment own-node --join 'python3 my_node.py'\n$/);
   });
 
-  it('run the same network each time, and another one with another seed', async () => {
+  it('run the same network each time, and another one with another seed', { tags: 'costly' }, async () => {
     const linesWith = async (seed: number): Promise<string[]> => {
       const { text } = await check([], { stage: 15, verbose: true, seed });
       return text.split('\n').filter((line) => /^n\d (in|out) /.test(line));
@@ -66,7 +66,7 @@ describe.skipIf(need.isMissing)(`the stages${need.note}`, () => {
     expect(text.split('\n').filter((line) => line.length > 80 && !line.includes('--mark'))).toEqual([]);
   });
 
-  it.each(NOT_YET)('need nothing of stage %i earlier', async (stage) => {
+  it.each(NOT_YET)('need nothing of stage %i earlier', { tags: 'costly' }, async (stage) => {
     const edits = NOT_YET.filter(([later]) => later >= stage).flatMap(([, some]) => some);
     if (!IS_LONG) {
       const before = await check(edits, { stage: stage - 1 });
@@ -78,7 +78,7 @@ describe.skipIf(need.isMissing)(`the stages${need.note}`, () => {
 
   const variants = Object.entries(VARIANTS);
   const together: [string, readonly Edit[]] = ['differs in many ways', variants.flatMap(([, edits]) => edits)];
-  it.each(scaled([together], variants))('are passed by a node that %s', async (_, edits) => {
+  it.each(scaled([together], variants))('are passed by a node that %s', { tags: 'costly' }, async (_, edits) => {
     const { text, failed } = await check(edits);
     expect(failed, text).toBeUndefined();
   });

@@ -5,10 +5,13 @@ import { playScenario } from './scenario.js';
 
 /** Each of these is like another case, but takes longer. */
 const LONG_ONLY = new Set<(typeof BACKLOG_CASES)[number]>(['overload', 'links of 10 Mbit/s']);
+const SAMPLE = new Set<(typeof BACKLOG_CASES)[number]>([
+  'a split ends with full mempools',
+  'the origin of a backlog dies',
+]);
 
-it.each(BACKLOG_CASES.filter((name) => IS_LONG || !LONG_ONLY.has(name)))(
-  'a backlog drains in order: %s',
-  async (name) => {
+for (const name of BACKLOG_CASES.filter((each) => IS_LONG || !LONG_ONLY.has(each))) {
+  it(`a backlog drains in order: ${name}`, { tags: SAMPLE.has(name) ? [] : 'costly' }, async () => {
     await expect(playScenario(backlogWith([name]), { seed: 1 })).resolves.toBeDefined();
-  },
-);
+  });
+}

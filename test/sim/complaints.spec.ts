@@ -53,7 +53,7 @@ async function secondsOf(member: string, source: string): Promise<number> {
   return Number(new RegExp(series, 'm').exec(metrics)?.[1]);
 }
 
-it('a report that a follower does not repeat expires', async () => {
+it('a report that a follower does not repeat expires', { tags: 'costly' }, async () => {
   await start();
   const { proposer } = network;
   const report = await connectShop(proposer);
@@ -65,7 +65,7 @@ it('a report that a follower does not repeat expires', async () => {
   expect(await writeFor(15)).toHaveLength(1);
 });
 
-it('a follower repeats its report for as long as its entries are overdue', async () => {
+it('a follower repeats its report for as long as its entries are overdue', { tags: 'costly' }, async () => {
   await start();
   const withEntries = new Set(['newTransactions', 'transactions', 'mempool']);
   network.tap = (body, from) => (from === 'follower' && withEntries.has(body.$case) ? undefined : body);
@@ -77,7 +77,7 @@ it('a follower repeats its report for as long as its entries are overdue', async
   expect(await complaintsAt('a')).toEqual(complaints);
 });
 
-it('a member that complains for a follower keeps its turn as proposer', async () => {
+it('a member that complains for a follower keeps its turn as proposer', { tags: 'costly' }, async () => {
   await start();
   const { proposer, successors } = network;
   const proposers = await writeFor(40, await connectShop(proposer));

@@ -43,22 +43,26 @@ describe(`a network that grows through one address (seed ${SEED})`, () => {
     expect(reasons).toEqual([]);
   });
 
-  it('connects 40 nodes, and stays whole without that address and the best-connected node', async () => {
-    net = new SimNetwork({ seed: SEED });
-    await join(40);
-    await net.mine('n40', 2);
-    await net.converged();
+  it(
+    'connects 40 nodes, and stays whole without that address and the best-connected node',
+    { tags: 'costly' },
+    async () => {
+      net = new SimNetwork({ seed: SEED });
+      await join(40);
+      await net.mine('n40', 2);
+      await net.converged();
 
-    await net.kill('n1');
-    const [hub] = names().toSorted((a, b) => peersOf(b).length - peersOf(a).length);
-    await net.kill(hub!);
-    const hasNoticed = (name: string): boolean => peersOf(name).every((peer) => !net.dead.includes(peer));
-    await net.until('the survivors are whole', () => names().every(hasNoticed) && isWhole());
-    await net.mine(names().at(-1)!, 1);
-    await net.converged();
-    expect(net.nodes.map(({ chain }) => chain.tip.height)).toEqual(Array(38).fill(3));
-    await checkInvariants(net);
-  });
+      await net.kill('n1');
+      const [hub] = names().toSorted((a, b) => peersOf(b).length - peersOf(a).length);
+      await net.kill(hub!);
+      const hasNoticed = (name: string): boolean => peersOf(name).every((peer) => !net.dead.includes(peer));
+      await net.until('the survivors are whole', () => names().every(hasNoticed) && isWhole());
+      await net.mine(names().at(-1)!, 1);
+      await net.converged();
+      expect(net.nodes.map(({ chain }) => chain.tip.height)).toEqual(Array(38).fill(3));
+      await checkInvariants(net);
+    },
+  );
 
   it('shuts out a newcomer if the nodes dial until they are full', async () => {
     net = new SimNetwork({ seed: SEED, settings: { NETWORK_MAX_PEERS: '3', NETWORK_MAX_OUTBOUND: '3' } });

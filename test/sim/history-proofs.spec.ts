@@ -209,7 +209,7 @@ it('members sign no part whose cut-off is in the future, or under another versio
   expect(await statementsInLog()).toBe(0);
 });
 
-it('a node limits its requests, and stops posting them while none becomes final', async () => {
+it('a node limits its requests, and stops posting them while none becomes final', { tags: 'costly' }, async () => {
   const burst = await Promise.all(Array.from({ length: REQUEST_RATE.burst + 1 }, () => prove('acme', QUERY, 0)));
   expect(burst.filter(({ status }) => status !== 202)).toMatchObject([{ status: 429, code: 'rate-limited' }]);
   await net.pass(300_000);
@@ -317,21 +317,25 @@ it('a follower refuses to request a proof and names the members, but serves thei
   expect(await resume('dora', proof.id)).toEqual(proof);
 });
 
-it('a member answers recent requests after a restart, but not those that are too many blocks old', async () => {
-  const gate = vi.spyOn(membershipOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
-  await net.kill('corp');
-  const old = await prove('acme');
-  for (let block = 0; block < MAX_REQUEST_AGE_BLOCKS; block++) {
-    await net.post('acme', `block ${block}`);
-    await net.final();
-  }
-  gate.mockRestore();
-  const recent = await prove('acme');
-  await net.restart('corp');
-  await net.pass(30_000);
-  expect(signersOf(await resume('acme', recent.id))).toEqual(MEMBERS);
-  expect((await resume('acme', old.id)).detail).toMatch(/no valid statement by bolt and corp.*no longer answer/);
-});
+it(
+  'a member answers recent requests after a restart, but not those that are too many blocks old',
+  { tags: 'costly' },
+  async () => {
+    const gate = vi.spyOn(membershipOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);
+    await net.kill('corp');
+    const old = await prove('acme');
+    for (let block = 0; block < MAX_REQUEST_AGE_BLOCKS; block++) {
+      await net.post('acme', `block ${block}`);
+      await net.final();
+    }
+    gate.mockRestore();
+    const recent = await prove('acme');
+    await net.restart('corp');
+    await net.pass(30_000);
+    expect(signersOf(await resume('acme', recent.id))).toEqual(MEMBERS);
+    expect((await resume('acme', old.id)).detail).toMatch(/no valid statement by bolt and corp.*no longer answer/);
+  },
+);
 
 it('members sign nothing while their gate is closed or their index is behind, and the 202 names them', async () => {
   const gate = vi.spyOn(membershipOf(net.node('bolt')).gate, 'isOpen').mockReturnValue(false);

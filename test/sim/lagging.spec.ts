@@ -67,7 +67,7 @@ it.each(scaled(['member'], ['member', 'follower']))("a lagging %s's entries beco
   }),
 );
 
-it('a lagging node shares only a bounded part of its backlog', () =>
+it('a lagging node shares only a bounded part of its backlog', { tags: 'costly' }, () =>
   play(5, async (network, load) => {
     const { net, follower } = network;
     await leaveBehind(network, load, follower);
@@ -79,7 +79,8 @@ it('a lagging node shares only a bounded part of its backlog', () =>
     }
     expect(mostBytes).toBeGreaterThan(MAX_LAG_BYTES);
     expect(mostBytes).toBeLessThan(MAX_LAG_BYTES + MAX_BLOCK_BYTES);
-  }));
+  }),
+);
 
 it('one of three members cannot make the others lag with a false height', () =>
   play(4, async (network, load) => {

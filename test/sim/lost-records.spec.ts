@@ -42,22 +42,26 @@ async function loseRecords(names: string[], { withData = false } = {}): Promise<
   if (withData) for (const path of dataDirs) rmSync(path, { recursive: true });
 }
 
-it('two members that lost their records and data wait for the only member that knows the final block', async () => {
-  await found(['ann', 'bob', 'cyd', 'dan']);
-  await net.kill('dan');
-  const paid = await makeFinal('ann', 'bob', 'cyd');
-  await net.kill('cyd');
-  await loseRecords(['ann', 'bob'], { withData: true });
-  for (const name of ['ann', 'bob', 'dan']) await net.restart(name);
-  const later = await net.post('dan', 'not paid');
-  await net.pass(120_000);
-  expect(isFinal('dan', later)).toBe(false);
-  expect(members('ann').problem).toContain('It waits for cyd to respond, because bob lost votes too');
+it(
+  'two members that lost their records and data wait for the only member that knows the final block',
+  { tags: 'costly' },
+  async () => {
+    await found(['ann', 'bob', 'cyd', 'dan']);
+    await net.kill('dan');
+    const paid = await makeFinal('ann', 'bob', 'cyd');
+    await net.kill('cyd');
+    await loseRecords(['ann', 'bob'], { withData: true });
+    for (const name of ['ann', 'bob', 'dan']) await net.restart(name);
+    const later = await net.post('dan', 'not paid');
+    await net.pass(120_000);
+    expect(isFinal('dan', later)).toBe(false);
+    expect(members('ann').problem).toContain('It waits for cyd to respond, because bob lost votes too');
 
-  await net.restart('cyd');
-  await makeFinal('ann', 'bob', 'cyd', 'dan');
-  expect([isFinal('dan', paid), isFinal('dan', later), members('dan').alarms]).toEqual([true, true, []]);
-});
+    await net.restart('cyd');
+    await makeFinal('ann', 'bob', 'cyd', 'dan');
+    expect([isFinal('dan', paid), isFinal('dan', later), members('dan').alarms]).toEqual([true, true, []]);
+  },
+);
 
 it.each([2, 3, 4])('%i members that all lost their records resume once all have responded', async (count) => {
   const names = ['ann', 'bob', 'cyd', 'dan'].slice(0, count);

@@ -86,7 +86,7 @@ it('a tie is resolved without another block', async () => {
   expect(net.nodes.map(({ chain }) => chain.tip.height - start)).toEqual([1, 1, 1]);
 });
 
-it('a node that joins selects its tip once per batch of blocks, not once per block', async () => {
+it('a node that joins selects its tip once per batch of blocks, not once per block', { tags: 'costly' }, async () => {
   await net.addMember('dave', { key: null, bootstrap: MEMBERS });
   await net.inVersion(1);
   net.partition(MEMBERS, ['dave']);

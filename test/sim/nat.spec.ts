@@ -45,21 +45,25 @@ describe('a node that can dial but not be dialled', () => {
     expect(net.clock.monotonicMs() - startMs).toBeLessThan(200);
   });
 
-  it('delivers a branch mined during a long absence, even if it exceeds one headers message', async () => {
-    await net.mine('n1', 10);
-    await net.converged();
-    net.partition(['n1', 'n2', 'n3'], ['hidden']);
-    await net.mine('n2', 40);
-    const id = await net.post('hidden', 'written alone');
-    await net.mine('hidden', 2_100);
-    await net.pass(3_600_000);
-    expect(net.nodes.map(({ peers }) => peers.summary().connected)).toEqual([2, 2, 2, 0]);
-    net.heal();
-    await net.converged(undefined, 30_000);
-    expect(net.node('n1').chain.tip.height).toBe(2_110);
-    for (const { chain } of net.nodes) expect(chain.entries.find(id)).toBeDefined();
-    await checkInvariants(net);
-  });
+  it(
+    'delivers a branch mined during a long absence, even if it exceeds one headers message',
+    { tags: 'costly' },
+    async () => {
+      await net.mine('n1', 10);
+      await net.converged();
+      net.partition(['n1', 'n2', 'n3'], ['hidden']);
+      await net.mine('n2', 40);
+      const id = await net.post('hidden', 'written alone');
+      await net.mine('hidden', 2_100);
+      await net.pass(3_600_000);
+      expect(net.nodes.map(({ peers }) => peers.summary().connected)).toEqual([2, 2, 2, 0]);
+      net.heal();
+      await net.converged(undefined, 30_000);
+      expect(net.node('n1').chain.tip.height).toBe(2_110);
+      for (const { chain } of net.nodes) expect(chain.entries.find(id)).toBeDefined();
+      await checkInvariants(net);
+    },
+  );
 
   it('abandons the blocks that it mined alone if the others have more work, but keeps the entries', async () => {
     net.partition(['n1', 'n2', 'n3'], ['hidden']);

@@ -77,6 +77,10 @@ describe('a simulation run', () => {
   });
 });
 
-it('after a recovery, nodes return to the final block even if only a barred branch extends it', async () => {
-  await expect(playScenario(membershipWith(['future']), { seed: 5 })).resolves.toBeDefined();
-});
+it(
+  'after a recovery, nodes return to the final block even if only a barred branch extends it',
+  { tags: 'costly' },
+  async () => {
+    await expect(playScenario(membershipWith(['future']), { seed: 5 })).resolves.toBeDefined();
+  },
+);

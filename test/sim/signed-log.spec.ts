@@ -32,18 +32,22 @@ async function proven(name: string, id: string): Promise<TlogProven> {
   return verifyTlogProof(app.get(LogQueries).prover()(chain.entries.find(id)!), readFileSync(net.listPath, 'utf8'));
 }
 
-it('checkpoints keep advancing during steady posts, with skewed clocks and blocks that arrive faster than votes', async () => {
-  net.setConditions({ latencyMs: [50, 55] });
-  net.jumpClock('bolt', 7_300);
-  const sizes = new Set<number>();
-  const samples = scaled(3, 6);
-  for (let n = 1; n <= 200 * samples; n++) {
-    await net.post(MEMBERS[n % 3]!, `entry ${n}`);
-    await net.pass(50);
-    if (n % 200 === 0) sizes.add(readCheckpoint(logOf('corp').signedNote()!).size);
-  }
-  expect(sizes.size).toBe(samples);
-});
+it(
+  'checkpoints keep advancing during steady posts, with skewed clocks and blocks that arrive faster than votes',
+  { tags: 'costly' },
+  async () => {
+    net.setConditions({ latencyMs: [50, 55] });
+    net.jumpClock('bolt', 7_300);
+    const sizes = new Set<number>();
+    const samples = scaled(3, 6);
+    for (let n = 1; n <= 200 * samples; n++) {
+      await net.post(MEMBERS[n % 3]!, `entry ${n}`);
+      await net.pass(50);
+      if (n % 200 === 0) sizes.add(readCheckpoint(logOf('corp').signedNote()!).size);
+    }
+    expect(sizes.size).toBe(samples);
+  },
+);
 
 it("the proof of an entry backdated by a week shows the members' time, which later checkpoints do not change", async () => {
   for (const name of ['bolt', 'corp']) net.jumpClock(name, WEEK_MS);

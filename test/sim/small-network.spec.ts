@@ -71,7 +71,7 @@ describe('a small network', () => {
     expectAgreement();
   });
 
-  it('syncs a late joiner over several headers messages', async () => {
+  it('syncs a late joiner over several headers messages', { tags: 'costly' }, async () => {
     await addNodes(2);
     await post('n1', 'in the first block');
     await net.mine('n1', 2_100);

@@ -5,10 +5,11 @@ import { UNEVEN_CASES, unevenWith } from './uneven/scenario.js';
 
 const SHORT_FORM = ['a slow node', 'a censor complains without a reason', 'a follower has no link to the proposer'];
 
-// The seeds differ, so that the flaw and the backlog are in different places.
-it.each(scaled(SHORT_FORM, UNEVEN_CASES).map((name) => [name, UNEVEN_CASES.indexOf(name) + 3] as const))(
-  'no node or link sets the pace of all others: %s, seed %i',
-  async (name, seed) => {
+for (const name of scaled(SHORT_FORM, UNEVEN_CASES)) {
+  // The seeds differ, so that the flaw and the backlog are in different places.
+  const seed = UNEVEN_CASES.indexOf(name) + 3;
+  const tags = name === 'a slow node' ? [] : 'costly';
+  it(`no node or link sets the pace of all others: ${name}, seed ${seed}`, { tags }, async () => {
     await expect(playScenario(unevenWith([name]), { seed })).resolves.toBeDefined();
-  },
-);
+  });
+}

@@ -132,7 +132,7 @@ describe('the cards of the tree', () => {
     await page.context().close();
   });
 
-  it('turn into boxes while the chain is fast, and back once it has stopped', async () => {
+  it('turn into boxes while the chain is fast, and back once it has stopped', { tags: 'costly' }, async () => {
     const { nodes } = network;
     const { page } = await visit(browser, nodes[0], { prepare: (target) => target.clock.install() });
     const face = page.locator('.face').first();

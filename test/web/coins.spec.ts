@@ -172,7 +172,7 @@ it('folds the many inputs of a payment to oneself, on a phone', async () => {
   expect(faults).toEqual([]);
 });
 
-it('follows a payment that only another node knows, until that node drops it', async () => {
+it('follows a payment that only another node knows, until that node drops it', { tags: 'costly' }, async () => {
   const [one, , three] = network.nodes;
   const [client, hidden] = [new MinichainClient(one.url), new MinichainClient(three.url)];
   // The cheat in the first test got node-3 banned.

@@ -20,14 +20,21 @@ async function open(path: string, node = 1): Promise<Page> {
   return (await visitForTest(browser, chain.cluster.url(node), { path, reducedMotion: 'reduce' })).page;
 }
 
+it('a chapter of "Blocks" survives a second tab, failed reads and a restart, and spares my chain', async () => {
+  await playInterrupted(browser, chain, 7);
+});
+
 // network-chain.heavy.spec.ts does the same with the lesson "Network".
 it.each([
-  ['Blocks', 7],
   ['Money', 14],
   ['Rules', 15],
-])('a chapter of "%s" survives a second tab, failed reads and a restart, and spares my chain', async (_, number) => {
-  await playInterrupted(browser, chain, number);
-});
+])(
+  'a chapter of "%s" survives a second tab, failed reads and a restart, and spares my chain',
+  { tags: 'costly' },
+  async (_, number) => {
+    await playInterrupted(browser, chain, number);
+  },
+);
 
 it('a chapter stops with its miners when the lab is changed, and when another tab takes over', async () => {
   const { cluster } = chain;

@@ -83,7 +83,7 @@ it('leads to the form for entries in a cluster with coins', async () => {
   await postInsteadOfPaying(await open({}, withCoins));
 });
 
-it('leads to the form for entries on a chain with coins in minichain.html', async () => {
+it('leads to the form for entries on a chain with coins in minichain.html', { tags: 'costly' }, async () => {
   const tab = await Tab.open(browser, { reducedMotion: 'reduce' });
   onTestFinished(() => tab.close());
   await tab.newChain({ coins: true });

@@ -229,7 +229,7 @@ describe('a first visit to a cluster', () => {
 });
 
 describe('a cluster with members', () => {
-  it('shows what is final, and who is missing while nothing becomes final', async () => {
+  it('shows what is final, and who is missing while nothing becomes final', { tags: 'costly' }, async () => {
     const cluster = await ClusterProcess.startTemporary(['--members']);
     onTestFinished(async () => void (await cluster.stop()));
     // Wait until the founders' approvals are final.

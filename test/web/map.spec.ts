@@ -94,28 +94,32 @@ it('draws the links that a partition has cut, and not every pair that has ever m
   expect(await page.locator('.network-map .wire.cut').count()).toBe(1);
 });
 
-it("times an outside node's block as the news line does, and keeps that node when it is cut off", async () => {
-  const tab = await Tab.open(browser, { reducedMotion: 'reduce', prepare: prepareForGuest });
-  const { page } = tab;
-  const name = await tab.newChain({ difficulty: 1 });
-  const guest = await joinAsGuest(page, { NETWORK_NAME: name, BLOCKCHAIN_DIFFICULTY: '1' });
-  onTestFinished(() => guest.close());
-  await expect.poll(async () => (await guest.client.status()).peers.connected, POLL).toBe(3);
-  await button(page, 'Map').click();
-  await guest.client.mine(1);
-  const arrivals = page.locator('.newest .arrival');
-  await expect.poll(() => arrivals.count(), POLL).toBe(3);
-  const [first, , last = ''] = await arrivals.allInnerTexts();
-  expect(first).toMatch(/node-\d\sfirst$/);
-  await page.getByText(`After ${last.split(/after\s/)[1]}, 4 of 4 nodes have it.`).waitFor();
+it(
+  "times an outside node's block as the news line does, and keeps that node when it is cut off",
+  { tags: 'costly' },
+  async () => {
+    const tab = await Tab.open(browser, { reducedMotion: 'reduce', prepare: prepareForGuest });
+    const { page } = tab;
+    const name = await tab.newChain({ difficulty: 1 });
+    const guest = await joinAsGuest(page, { NETWORK_NAME: name, BLOCKCHAIN_DIFFICULTY: '1' });
+    onTestFinished(() => guest.close());
+    await expect.poll(async () => (await guest.client.status()).peers.connected, POLL).toBe(3);
+    await button(page, 'Map').click();
+    await guest.client.mine(1);
+    const arrivals = page.locator('.newest .arrival');
+    await expect.poll(() => arrivals.count(), POLL).toBe(3);
+    const [first, , last = ''] = await arrivals.allInnerTexts();
+    expect(first).toMatch(/node-\d\sfirst$/);
+    await page.getByText(`After ${last.split(/after\s/)[1]}, 4 of 4 nodes have it.`).waitFor();
 
-  await button(page, FORK).click();
-  const cutOff = page.locator('.lab .network-node.down', { hasText: 'cut off' });
-  await cutOff.waitFor();
-  await expect.poll(() => page.locator('.network-map .wire.cut').count(), POLL).toBe(5);
-  await button(page, 'Map').click();
-  await page.locator('.network-picture').waitFor();
-  expect(await cutOff.count()).toBe(1);
-  await tab.nodes[0].ask('POST /lab/heal', {});
-  await cutOff.waitFor({ state: 'detached' });
-});
+    await button(page, FORK).click();
+    const cutOff = page.locator('.lab .network-node.down', { hasText: 'cut off' });
+    await cutOff.waitFor();
+    await expect.poll(() => page.locator('.network-map .wire.cut').count(), POLL).toBe(5);
+    await button(page, 'Map').click();
+    await page.locator('.network-picture').waitFor();
+    expect(await cutOff.count()).toBe(1);
+    await tab.nodes[0].ask('POST /lab/heal', {});
+    await cutOff.waitFor({ state: 'detached' });
+  },
+);

@@ -136,17 +136,21 @@ describe('the lesson about money in a cluster', () => {
     await waitUntilBack();
   });
 
-  it('stops when a second tab changes the chain, and begins again on a chain of its own', async () => {
-    const page = await changeChainUnder(browser, chain, 12);
-    await page.getByRole('button', { name: 'Begin this chapter again' }).click();
-    await begins(page, 2);
-    expect((await chain.status()).network).not.toBe(chain.own.network);
+  it(
+    'stops when a second tab changes the chain, and begins again on a chain of its own',
+    { tags: 'costly' },
+    async () => {
+      const page = await changeChainUnder(browser, chain, 12);
+      await page.getByRole('button', { name: 'Begin this chapter again' }).click();
+      await begins(page, 2);
+      expect((await chain.status()).network).not.toBe(chain.own.network);
 
-    await link(page, 'Close').click();
-    // While the lesson's chain with coins is shown, the form for payments takes the place of the one for entries.
-    await page.getByText('Wait a moment: the nodes are changing chains.').filter({ visible: true }).first().waitFor();
-    await chain.waitUntilBack();
-  });
+      await link(page, 'Close').click();
+      // While the lesson's chain with coins is shown, the form for payments takes the place of the one for entries.
+      await page.getByText('Wait a moment: the nodes are changing chains.').filter({ visible: true }).first().waitFor();
+      await chain.waitUntilBack();
+    },
+  );
 
   it('has its part in the lesson sheet, with a question for each chapter', async () => {
     const page = await open(chain.cluster.url(1), { path: '?sheet' });

@@ -50,48 +50,52 @@ it('compares how a block travels in three shapes, in the order that the reader c
   await map.getByRole('slider').waitFor({ state: 'detached' });
 });
 
-it('counts the stale blocks of all nodes with a long and a short delay, and stops the mining', async () => {
-  const { page } = tab;
-  await tab.openChapter(21, /Why ten minutes/);
-  await firstStep(page);
-  await page.getByRole('radio', { name: /^Long delay/ }).check();
-  const [home] = tab.nodes;
-  const start = (await home.status()).height;
-  const summary = await play(page, 1);
+it(
+  'counts the stale blocks of all nodes with a long and a short delay, and stops the mining',
+  { tags: 'costly' },
+  async () => {
+    const { page } = tab;
+    await tab.openChapter(21, /Why ten minutes/);
+    await firstStep(page);
+    await page.getByRole('radio', { name: /^Long delay/ }).check();
+    const [home] = tab.nodes;
+    const start = (await home.status()).height;
+    const summary = await play(page, 1);
 
-  const runs = [];
-  for (const section of await page.locator('.stale-picture section').all()) {
-    const text = await section.innerText();
-    const [, stale, found, percent] = /Stale: (\d+) of (\d+)\s+(\d+)/.exec(text)!.map(Number);
-    expect(percent).toBe(Math.round((100 * stale!) / found!));
-    expect(await section.locator('.is-stale').count()).toBe(stale);
-    expect(summary).toMatch(new RegExp(`\\b${percent}\\s%`));
-    expect(text).toMatch(/Stale, estimated\s+\d+\s%/);
-    expect(text).toMatch(/A block every\s+[\d.,]+\sm?s/);
-    const excess = Number(/Stale, estimated\s+(\d+)/.exec(text)![1]) - percent!;
-    runs.push({ name: text.split(':')[0], excess, stale: stale!, kept: found! - stale! });
-  }
-  expect(runs.map(({ name }) => name)).toEqual(['Long delay', 'Short delay']);
-  const { excess } = runs[0]!;
-  const gap = `is ${Math.abs(excess)} points? too ${excess > 0 ? 'high' : 'low'}`;
-  expect(summary).toMatch(new RegExp(`With the long delay, the estimate ${excess === 0 ? 'matches' : gap}`));
-  expect(summary).toMatch(/the estimate is 56\s% stale blocks.* only 2\s%/);
+    const runs = [];
+    for (const section of await page.locator('.stale-picture section').all()) {
+      const text = await section.innerText();
+      const [, stale, found, percent] = /Stale: (\d+) of (\d+)\s+(\d+)/.exec(text)!.map(Number);
+      expect(percent).toBe(Math.round((100 * stale!) / found!));
+      expect(await section.locator('.is-stale').count()).toBe(stale);
+      expect(summary).toMatch(new RegExp(`\\b${percent}\\s%`));
+      expect(text).toMatch(/Stale, estimated\s+\d+\s%/);
+      expect(text).toMatch(/A block every\s+[\d.,]+\sm?s/);
+      const excess = Number(/Stale, estimated\s+(\d+)/.exec(text)![1]) - percent!;
+      runs.push({ name: text.split(':')[0], excess, stale: stale!, kept: found! - stale! });
+    }
+    expect(runs.map(({ name }) => name)).toEqual(['Long delay', 'Short delay']);
+    const { excess } = runs[0]!;
+    const gap = `is ${Math.abs(excess)} points? too ${excess > 0 ? 'high' : 'low'}`;
+    expect(summary).toMatch(new RegExp(`With the long delay, the estimate ${excess === 0 ? 'matches' : gap}`));
+    expect(summary).toMatch(/the estimate is 56\s% stale blocks.* only 2\s%/);
 
-  const urls = (await tab.lab()).cluster!.nodes.map(({ url }) => url);
-  const clients = urls.map((url) => tab.clientAt(url));
-  const forks = await Promise.all(clients.map((node) => node.forks({ from: start + 1 })));
-  const sides = new Set(
-    forks.flatMap(({ blocks }) => blocks.filter(({ status }) => status === 'side').map(({ hash }) => hash)),
-  );
-  expect(runs[0]!.stale + runs[1]!.stale).toBe(sides.size);
-  expect(new Set(forks.map(({ tip }) => tip.hash)).size).toBe(1);
-  // Each run also has a test block, and perhaps one that decided a tie.
-  expect([2, 3, 4]).toContain(forks[0]!.tip.height - start - runs[0]!.kept - runs[1]!.kept);
-  for (const node of clients) expect((await node.ask('GET /lab', {})).body.mining.mode).toBe('off');
-  expect(await seriousFaults(page)).toEqual([]);
-});
+    const urls = (await tab.lab()).cluster!.nodes.map(({ url }) => url);
+    const clients = urls.map((url) => tab.clientAt(url));
+    const forks = await Promise.all(clients.map((node) => node.forks({ from: start + 1 })));
+    const sides = new Set(
+      forks.flatMap(({ blocks }) => blocks.filter(({ status }) => status === 'side').map(({ hash }) => hash)),
+    );
+    expect(runs[0]!.stale + runs[1]!.stale).toBe(sides.size);
+    expect(new Set(forks.map(({ tip }) => tip.hash)).size).toBe(1);
+    // Each run also has a test block, and perhaps one that decided a tie.
+    expect([2, 3, 4]).toContain(forks[0]!.tip.height - start - runs[0]!.kept - runs[1]!.kept);
+    for (const node of clients) expect((await node.ask('GET /lab', {})).body.mining.mode).toBe('off');
+    expect(await seriousFaults(page)).toEqual([]);
+  },
+);
 
-it('stops the race when a node fails', async () => {
+it('stops the race when a node fails', { tags: 'costly' }, async () => {
   const { page } = tab;
   const modeOf = async (): Promise<string> => (await tab.lab()).mining.mode;
   await page.locator('.learn .onward button').last().click();

@@ -76,11 +76,15 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   expect(addedFolders()).toEqual([]);
 });
 
-it('a chapter of "Network" survives a second tab, failed reads and a restart, and spares my chain', async () => {
-  const chain = await startOnOwnChain({ mayGrow: true });
-  onTestFinished(chain.stop);
-  await playInterrupted(browser, chain, 18);
-});
+it(
+  'a chapter of "Network" survives a second tab, failed reads and a restart, and spares my chain',
+  { tags: 'costly' },
+  async () => {
+    const chain = await startOnOwnChain({ mayGrow: true });
+    onTestFinished(chain.stop);
+    await playInterrupted(browser, chain, 18);
+  },
+);
 
 it('leaves a cluster that cannot add nodes as it is, and says so', async () => {
   const directory = removableDirectory();

@@ -229,7 +229,7 @@ describe('editing the past', () => {
     await page.context().close();
   });
 
-  it('says why it does not race from a deep block', async () => {
+  it('says why it does not race from a deep block', { tags: 'costly' }, async () => {
     const { path } = await bury(network, 'long ago', 21);
     const { page } = await open(browser, network.nodes[0], { path });
     await edit(page, 'never');
@@ -239,7 +239,7 @@ describe('editing the past', () => {
     await page.context().close();
   });
 
-  it('shows the verdicts although the sender responds to nothing for some seconds', async () => {
+  it('shows the verdicts although the sender responds to nothing for some seconds', { tags: 'costly' }, async () => {
     const { path } = await bury(network, 'on a busy machine', 0);
     const { page } = await open(browser, network.nodes[0], { path, prepare: (fresh) => fresh.clock.install() });
     await edit(page, 'without work');

@@ -41,7 +41,7 @@ it('asks for a write token before it shows the join code of a class', async () =
   expect(await page.locator('.class-top .link').innerText()).toContain('K7M2');
 });
 
-it("asks for the token of the class's own node while the page uses another one", async () => {
+it("asks for the token of the class's own node while the page uses another one", { tags: 'costly' }, async () => {
   const first = { CLASS_PORT: '0', HTTP_WRITE_TOKEN: TOKENS.write };
   const network = await startThreeNodes({ labs: [1, 2, 3], first });
   onTestFinished(() => network.stop());
@@ -61,7 +61,7 @@ it("asks for the token of the class's own node while the page uses another one",
   expect(await page.getByRole('dialog').getByRole('heading').innerText()).toContain('node-1');
 });
 
-it('the log works with a read token, and asks for a write token only for a proof', async () => {
+it('the log works with a read token, and asks for a write token only for a proof', { tags: 'costly' }, async () => {
   const node = await startPrivateNode(processes, {
     NETWORK_NAME: 'ours',
     MEMBERS_LIST: writeMembers(processes.path, ['acme']),

@@ -72,11 +72,7 @@ async function post(page: Page, n: number, text: string): Promise<void> {
   await button(page, `Post to node-${n}`).click();
 }
 
-it.each([
-  [1, 2, 'carol'],
-  [2, 1, 'dave'],
-  [3, 1, 'shop'],
-])("node-%d's page pays, posts and opens a block through node-%d once its node is killed", async (dead, used, to) => {
+async function goOnWithout(dead: number, used: number, to: string): Promise<void> {
   const { page, writes } = await open(dead);
   await selectNode(page, dead);
   await button(page, `Kill node-${dead}`).click();
@@ -112,9 +108,21 @@ it.each([
     `${cluster.url(used)}/blocks`,
     `${cluster.url(used)}/lab/nodes/node-${dead}/start`,
   ]);
-});
+}
 
-it('edits the past, saves a proof and starts a lesson without its node', async () => {
+it("node-1's page pays, posts and opens a block through node-2 once its node is killed", () =>
+  goOnWithout(1, 2, 'carol'));
+
+it.each([
+  [2, 1, 'dave'],
+  [3, 1, 'shop'],
+])(
+  "node-%d's page pays, posts and opens a block through node-%d once its node is killed",
+  { tags: 'costly' },
+  goOnWithout,
+);
+
+it('edits the past, saves a proof and starts a lesson without its node', { tags: 'costly' }, async () => {
   const { page } = await open(1);
   const height = (await heightOf(2)) + 1;
   await cluster.post(2, '/blocks', { data: 'the past' });
@@ -165,32 +173,36 @@ it('counts a node that was down before the page opened', async () => {
 });
 
 // This test comes last, because it changes the chain.
-it('reaches an added node through whichever node it uses, until a new chain ends that node', async () => {
-  const { page, writes } = await open(1);
-  await cluster.post(1, '/lab/add');
-  await expectChoices(page, 4);
-  for (const n of [2, 3]) await cluster.connected(n, 3);
-  await page.locator('.pay-form select').selectOption('node-4');
+it(
+  'reaches an added node through whichever node it uses, until a new chain ends that node',
+  { tags: 'costly' },
+  async () => {
+    const { page, writes } = await open(1);
+    await cluster.post(1, '/lab/add');
+    await expectChoices(page, 4);
+    for (const n of [2, 3]) await cluster.connected(n, 3);
+    await page.locator('.pay-form select').selectOption('node-4');
 
-  for (const [dead, used] of [
-    [1, 2],
-    [2, 3],
-  ] as const) {
-    await cluster.post(3, `/lab/nodes/node-${dead}/kill`);
-    await notice(page, `This page uses node-${used}`).waitFor();
-    const height = await heightOf(3);
-    await post(page, 4, `through node-${used}`);
-    await headline(page, new RegExp(`^${dead === 1 ? 'All 3' : 'Both'} nodes agree on block ${height + 1}\\.`));
-  }
-  expect(writes).toEqual([2, 3].map((n) => `${cluster.url(n)}/lab/via/node-4/blocks`));
-  await selectNode(page, 3);
-  await button(page, 'Pause mining: node-3').waitFor();
-  expect(await button(page, 'Kill node-3').count(), 'the last way in').toBe(0);
+    for (const [dead, used] of [
+      [1, 2],
+      [2, 3],
+    ] as const) {
+      await cluster.post(3, `/lab/nodes/node-${dead}/kill`);
+      await notice(page, `This page uses node-${used}`).waitFor();
+      const height = await heightOf(3);
+      await post(page, 4, `through node-${used}`);
+      await headline(page, new RegExp(`^${dead === 1 ? 'All 3' : 'Both'} nodes agree on block ${height + 1}\\.`));
+    }
+    expect(writes).toEqual([2, 3].map((n) => `${cluster.url(n)}/lab/via/node-4/blocks`));
+    await selectNode(page, 3);
+    await button(page, 'Pause mining: node-3').waitFor();
+    expect(await button(page, 'Kill node-3').count(), 'the last way in').toBe(0);
 
-  await cluster.post(3, '/lab/reset');
-  await headline(page, /^All 4 nodes agree/);
-  await cluster.command(1, 'lab', 'new-chain');
-  await headline(page, /^Three nodes, connected/);
-  await station(page, 4).waitFor({ state: 'detached' });
-  await expect.poll(() => page.locator('main').innerText(), POLL).not.toContain('node-4');
-});
+    await cluster.post(3, '/lab/reset');
+    await headline(page, /^All 4 nodes agree/);
+    await cluster.command(1, 'lab', 'new-chain');
+    await headline(page, /^Three nodes, connected/);
+    await station(page, 4).waitFor({ state: 'detached' });
+    await expect.poll(() => page.locator('main').innerText(), POLL).not.toContain('node-4');
+  },
+);

@@ -48,34 +48,38 @@ it('minichain.html adds a node, and goes on while node-1 is down', async () => {
   await headline(/^All 5 nodes agree on block 2\./).waitFor();
 });
 
-it("minichain.html keeps an added node's data through a kill, and its entries through a chain change", async () => {
-  const [one] = tab.nodes;
-  const chain = await tab.newChain({ difficulty: 1 });
-  const [added] = await tab.add(1);
-  await one.mine(1);
-  await headline(/^All 4 nodes agree on block 1\./).waitFor();
-  const { key } = await added!.status();
-  for (const verb of ['kill', 'start'] as const) {
-    await one.ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-4', verb } });
-  }
-  expect(await waitFor('node-4 is back', () => added!.status())).toMatchObject({ key, height: 1 });
+it(
+  "minichain.html keeps an added node's data through a kill, and its entries through a chain change",
+  { tags: 'costly' },
+  async () => {
+    const [one] = tab.nodes;
+    const chain = await tab.newChain({ difficulty: 1 });
+    const [added] = await tab.add(1);
+    await one.mine(1);
+    await headline(/^All 4 nodes agree on block 1\./).waitFor();
+    const { key } = await added!.status();
+    for (const verb of ['kill', 'start'] as const) {
+      await one.ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-4', verb } });
+    }
+    expect(await waitFor('node-4 is back', () => added!.status())).toMatchObject({ key, height: 1 });
 
-  await one.ask('POST /lab/partition', { body: { groups: [['node-4']] } });
-  const { id } = await added!.submit('only on node-4');
-  await tab.newChain({ difficulty: 2 });
-  await station(page, 4).waitFor({ state: 'detached' });
-  await expect(added!.status()).rejects.toThrow('no node reachable');
-  const [successor] = await tab.add(1);
-  expect(await successor!.status()).toMatchObject({ nodeId: 'node-4', height: 0 });
-  expect((await successor!.status()).key).not.toBe(key);
-  await successor!.mine(1);
-  await headline(/^All 4 nodes agree on block 1\./).waitFor();
+    await one.ask('POST /lab/partition', { body: { groups: [['node-4']] } });
+    const { id } = await added!.submit('only on node-4');
+    await tab.newChain({ difficulty: 2 });
+    await station(page, 4).waitFor({ state: 'detached' });
+    await expect(added!.status()).rejects.toThrow('no node reachable');
+    const [successor] = await tab.add(1);
+    expect(await successor!.status()).toMatchObject({ nodeId: 'node-4', height: 0 });
+    expect((await successor!.status()).key).not.toBe(key);
+    await successor!.mine(1);
+    await headline(/^All 4 nodes agree on block 1\./).waitFor();
 
-  await one.ask('POST /lab/chains/:name', { params: { name: chain } });
-  await waitFor('node-1 has the entry of node-4', () => one.ask('GET /transactions/:id', { params: { id } }));
+    await one.ask('POST /lab/chains/:name', { params: { name: chain } });
+    await waitFor('node-1 has the entry of node-4', () => one.ask('GET /transactions/:id', { params: { id } }));
 
-  await page.reload();
-  await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
-  await addNode();
-  await station(page, 4).waitFor();
-});
+    await page.reload();
+    await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
+    await addNode();
+    await station(page, 4).waitFor();
+  },
+);

@@ -76,9 +76,13 @@ it('the lesson about wallets shows what a real light wallet and real nodes concl
   expect(hide.ending).toMatch(/kept the balance at 20, .* to 5\. The price: 4 nodes/);
 }, 300_000);
 
-it('the phone believes invented coins in minichain.html too, and its nodes do not', async () => {
-  const { page } = await Tab.open(browser, { reducedMotion: 'reduce' });
-  await openLesson(page, 'Wallets');
-  await page.locator('.learn .task').waitFor({ timeout: 120_000 });
-  await checkInventedCoins(page);
-}, 300_000);
+it(
+  'the phone believes invented coins in minichain.html too, and its nodes do not',
+  { tags: 'costly', timeout: 300_000 },
+  async () => {
+    const { page } = await Tab.open(browser, { reducedMotion: 'reduce' });
+    await openLesson(page, 'Wallets');
+    await page.locator('.learn .task').waitFor({ timeout: 120_000 });
+    await checkInventedCoins(page);
+  },
+);

@@ -134,38 +134,43 @@ it('says what became of a payment that somebody else made first, or whose respon
   await page.context().close();
 });
 
-it('tells a payment from its imitation, and pages through an activity that includes the drops of other nodes', async () => {
-  const [one, , three] = network.nodes;
-  const [client, hidden] = [new MinichainClient(one.url), new MinichainClient(three.url)];
-  await client.mine(1);
-  await client.mine(22, { to: 'eve' });
-  await converged(network.nodes);
-  const { page, faults } = await visit(browser, one, OPTIONS);
-  await one.post('/lab/partition', { groups: [['node-3']] });
-  await client.pay({ from: 'eve', to: 'bob', amountCents: 500 });
-  await client.submit('eve → bob 5');
-  await hidden.pay({ from: 'eve', to: 'carol', amountCents: 4_500 });
-  await expect.poll(() => page.locator('.mempool').getByText('eve → bob 5').count(), POLL).toBe(2);
-  expect(await page.locator('.mempool').getByRole('img', { name: 'eve → bob 5' }).count()).toBe(1);
+it(
+  'tells a payment from its imitation, and pages through an activity that includes the drops of other nodes',
+  { tags: 'costly' },
+  async () => {
+    const [one, , three] = network.nodes;
+    const [client, hidden] = [new MinichainClient(one.url), new MinichainClient(three.url)];
+    await client.mine(1);
+    await client.mine(22, { to: 'eve' });
+    await converged(network.nodes);
+    const { page, faults } = await visit(browser, one, OPTIONS);
+    await one.post('/lab/partition', { groups: [['node-3']] });
+    await client.pay({ from: 'eve', to: 'bob', amountCents: 500 });
+    await client.submit('eve → bob 5');
+    await hidden.pay({ from: 'eve', to: 'carol', amountCents: 4_500 });
+    await expect.poll(() => page.locator('.mempool').getByText('eve → bob 5').count(), POLL).toBe(2);
+    expect(await page.locator('.mempool').getByRole('img', { name: 'eve → bob 5' }).count()).toBe(1);
 
-  await row(page, 'eve').getByRole('link', { name: 'eve', exact: true }).press('Enter');
-  const items = page.locator('.activity li');
-  const lines = async (): Promise<string[]> => (await items.allTextContents()).map((text) => text.replace(/\s+/g, ' '));
-  await expect.poll(lines, POLL).toContain('pending eve → carol 45 fee 0.01 −45.01');
-  await expect.poll(lines, POLL).toContain('pending eve → bob 5 fee 0.01 −5.01');
-  await expectBalances(page, 'eve', ['1100', '1100']);
+    await row(page, 'eve').getByRole('link', { name: 'eve', exact: true }).press('Enter');
+    const items = page.locator('.activity li');
+    const lines = async (): Promise<string[]> =>
+      (await items.allTextContents()).map((text) => text.replace(/\s+/g, ' '));
+    await expect.poll(lines, POLL).toContain('pending eve → carol 45 fee 0.01 −45.01');
+    await expect.poll(lines, POLL).toContain('pending eve → bob 5 fee 0.01 −5.01');
+    await expectBalances(page, 'eve', ['1100', '1100']);
 
-  await client.mine(1);
-  await one.post('/lab/heal', {});
-  await expectBalances(page, 'eve', ['1094.99']);
-  await expect.poll(lines, POLL).toContain('dropped eve → carol 45 0');
-  await button(page, 'Show older activity').press('Enter');
-  await expect.poll(() => items.getByText('reward').count(), POLL).toBe(22);
-  expect(await seriousFaults(page)).toEqual([]);
-  await page.goto(`${one.url}/#/search/Carol`);
-  await expect.poll(lines, POLL).toEqual(['dropped eve → carol 45 0']);
-  await page.goto(`${one.url}/#/search/nobody`);
-  await page.getByText('Nothing found.').waitFor();
-  expect(faults).toEqual([]);
-  await page.context().close();
-});
+    await client.mine(1);
+    await one.post('/lab/heal', {});
+    await expectBalances(page, 'eve', ['1094.99']);
+    await expect.poll(lines, POLL).toContain('dropped eve → carol 45 0');
+    await button(page, 'Show older activity').press('Enter');
+    await expect.poll(() => items.getByText('reward').count(), POLL).toBe(22);
+    expect(await seriousFaults(page)).toEqual([]);
+    await page.goto(`${one.url}/#/search/Carol`);
+    await expect.poll(lines, POLL).toEqual(['dropped eve → carol 45 0']);
+    await page.goto(`${one.url}/#/search/nobody`);
+    await page.getByText('Nothing found.').waitFor();
+    expect(faults).toEqual([]);
+    await page.context().close();
+  },
+);

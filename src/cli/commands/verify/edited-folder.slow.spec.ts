@@ -102,7 +102,7 @@ it('proves the honest folder', async () => {
   expect(await checkPromises(HONEST)).toBe(0);
 });
 
-it('exits with 0 after an edit only if everything is original or part of a history', async () => {
+it('exits with 0 after an edit only if everything is original or part of a history', { tags: 'costly' }, async () => {
   await fc.assert(
     fc.property(editedFolder, async (files) => void (await checkPromises(files))),
     { numRuns: 80 },

@@ -159,7 +159,7 @@ describe('the entry index', () => {
     expect(node.chain.entries.confirmedAmong(idsOf(block)).size).toBe(1);
   });
 
-  it('flushes synchronously during back-to-back batches instead of buffering too many rows', () => {
+  it('flushes synchronously during back-to-back batches instead of buffering too many rows', { tags: 'costly' }, () => {
     for (let count = 0; count < 14; count++) {
       const names = Array.from({ length: 9_900 }, (_, index) => `${count} ${index}`);
       acceptBatch(node.chain, [next(names)]);
