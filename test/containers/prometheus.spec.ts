@@ -50,7 +50,15 @@ describeWithEngine("Prometheus, with the project's configuration", () => {
 
   beforeAll(async () => {
     cluster = await DockerCluster.create(inject('run'), { image: imageUnderTest() });
-    [prometheus] = await Promise.all([DockerPrometheus.start(cluster), cluster.startAll()]);
+    // Only node-1 mines. On a busy machine, a race of three such fast miners can rightly raise MinichainDeepReorg.
+    const follower = { bootstrap: ['node-1'], settings: { BLOCKCHAIN_AUTO_MINE: 'false' } };
+    [prometheus] = await Promise.all([
+      DockerPrometheus.start(cluster),
+      cluster.add('node-1', { bootstrap: [] }),
+      cluster.add('node-2', follower),
+      cluster.add('node-3', follower),
+    ]);
+    await cluster.meshed();
     await waitFor('all nodes are scraped', async () => String(await prometheus.up()) === String(INSTANCES), TIMEOUT_MS);
   });
   afterAll(async () => {
