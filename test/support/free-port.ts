@@ -2,9 +2,10 @@ import { createServer } from 'node:net';
 
 /**
  * The ports that test nodes listen on. They are below the ephemeral ports, which start at 32,768 on Linux. A restarted
- * node therefore never finds its port taken by an outgoing connection.
+ * node therefore never finds its port taken by an outgoing connection. Together with the rows, they are also above the
+ * ports that `minichain play` and `minichain assignment` choose.
  */
-const PORTS = { min: 12_000, count: 20_000 };
+const PORTS = { min: 14_000, count: 18_000 };
 /**
  * The ports are divided into this many shares. Each Vitest worker uses its own share, so that concurrent test files
  * never pick the same port.
