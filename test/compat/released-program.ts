@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** The version that CI upgrades from. */
-export const LAST_RELEASE = { version: '2.0.0', commit: '3b86f7d81dd3b1c4ed665c2583991eecb142954a' };
+export const LAST_RELEASE = { version: '2.1.0', commit: 'f03d0c3352ea44ca68163d965555c26e0ba67348' };
 
 /** .ci/run calls this without a compiler, so this file may import only modules of Node.js. */
 export function buildLastRelease(directory: string): string {
