@@ -47,7 +47,9 @@ it('a new chain that fails to start is kept with its entries, and the error name
   expect(await command).toEqual({ code: 1, text: expect.stringContaining(`\`lab chain ${name}\``) });
 
   writeFileSync(join(directory.path, 'work'), '');
-  await waitFor('the change is over', () => cluster.output.includes(`${name} is kept`));
+  // The command ends only when all nodes are back.
+  for (const n of [1, 2, 3]) expect(await cluster.get(n, '/status')).toMatchObject({ network: 'minichain' });
+  await waitFor('the log names the chain', () => cluster.output.includes(`${name} is kept`));
   expect(await cluster.command(1, 'lab', 'chain', name)).toMatchObject({ code: 0 });
   expect(await cluster.get(1, `/transactions/${id}`)).toMatchObject({ data: 'early' });
 });

@@ -87,7 +87,7 @@ export class ChainChange {
     return this.#chains.map(({ name, directory, rules, isForLesson }) => ({
       name,
       isCurrent: name === this.#current.name,
-      isStarting: name === this.#change?.to.name,
+      isStarting: name === this.#current.name && this.isChanging,
       isFirst: directory === undefined,
       wasLast: (name === this.#chosen && name !== this.#beforeLesson) || undefined,
       difficulty: rules.difficulty,
@@ -144,13 +144,12 @@ export class ChainChange {
       if (found !== undefined) await this.#rollBack(change, before, nodeIds);
       return found;
     });
-    if (problem === undefined) await this.#arrive(change);
+    await (problem === undefined ? this.#arrive(change) : whyNotUp(this.#cluster, nodeIds));
     this.#change = undefined;
     this.#hooks.changed();
     const kept = this.#keptFolders;
     const note = kept.length === 0 ? '' : `; kept ${kept.join(', ')}, whose handover has failed`;
     if (problem === undefined) return this.#hooks.announce(`All nodes are on the chain ${to.name}${note}`);
-    await whyNotUp(this.#cluster, nodeIds);
     const isKept = change.isNew && this.#chains.some(({ name }) => name === to.name);
     const keeping = isKept ? `; ${to.name} is kept, with whatever was posted to it` : '';
     await this.#hooks.announce(
