@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, inject, onTestFinished } from 'vitest';
+import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { copyComposeFiles } from '../support/compose-files.js';
 import { freePortVariables } from '../support/compose-ports.js';
@@ -37,12 +37,6 @@ export async function runShell(commands: string, cwd: string, variables: Record<
   });
   running.child.stdin?.end();
   return (await running).stdout;
-}
-
-/** Waits until the lab controls the three nodes, which is a moment after its container counts as healthy. */
-export async function waitForLab(nodeUrl: string): Promise<void> {
-  const lab = async (): Promise<unknown> => (await fetch(`${nodeUrl}/lab`)).json();
-  await expect.poll(lab).toMatchObject({ cluster: { nodes: NODES.map(() => ({ state: 'running' })) } });
 }
 
 /** A copy of the Compose files with its own project name and ports. It is removed when the test has finished. */

@@ -7,7 +7,6 @@ import { EventClient } from '../support/event-client.js';
 import { forkCommands, tourCommands } from '../support/manual.js';
 import { waitFor } from '../support/wait.js';
 import { describeWithEngine } from './cluster.js';
-import { waitForLab } from './compose-project.js';
 import {
   FIRST,
   NODE_URLS,
@@ -49,7 +48,13 @@ describeWithEngine('docker-compose.yml', () => {
 
   it("runs the README's tour, makes a line, changes the chain and back, and survives the lab and node 1", async () => {
     await up(['docker-compose.yml'], { scale: 0 });
-    await waitForLab(FIRST);
+    for (const url of NODE_URLS) {
+      const { cluster } = await get<LabView>(`${url}/lab`);
+      expect(
+        cluster?.nodes.map(({ state }) => state),
+        'a healthy lab',
+      ).toEqual(['running', 'running', 'running']);
+    }
     await expect.poll(connected, POLL).toEqual([2, 2, 2]);
     const commands = tourCommands('./minichain', FIRST).join('\n');
     // `chain --follow` never exits.

@@ -3,7 +3,7 @@ import { annotationQueries, dashboardQueries, HOME_DASHBOARD, loadDashboards } f
 import type { Series } from '../support/docker-prometheus.js';
 import { tourCommands } from '../support/manual.js';
 import { describeWithEngine } from './cluster.js';
-import { ComposeProject, waitForLab } from './compose-project.js';
+import { ComposeProject } from './compose-project.js';
 
 const POLL = { timeout: 90_000, interval: 100 };
 const PROGRAM = 'docker compose exec -T node1 minichain';
@@ -63,8 +63,7 @@ describeWithEngine('the home dashboard', () => {
     const project = await ComposeProject.create('dashboard');
     project.variables['MINICHAIN_BLOCKCHAIN_DIFFICULTY'] = '1';
     await project.run("sed -i -E 's/(scrape_interval|scrape_timeout): .*/\\1: 1s/' deploy/prometheus/prometheus.yml");
-    await project.run('docker compose up -d');
-    await waitForLab(project.url('node1'));
+    await project.run('docker compose up -d --wait node1 node2 node3 lab prometheus');
     const home = new Home(project);
     const run = (command: string): Promise<string> => project.run(`${PROGRAM} ${command}`);
     const tour = tourCommands(PROGRAM, project.url('node1'));

@@ -1,6 +1,6 @@
 // Runs the Compose file as shipped, on free ports. Only Grafana is left out, because its image is available only from
 // its registry.
-import { DockerComposeEnvironment } from 'testcontainers';
+import { DockerComposeEnvironment, Wait } from 'testcontainers';
 import { inject, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
@@ -28,6 +28,7 @@ export async function up(
     .withClientOptions({
       commandOptions: ['--scale', `node=${options.scale}`],
     })
+    .withWaitStrategy('lab-1', Wait.forHealthCheck())
     .withStartupTimeout(TIMEOUT_MS)
     .up(SERVICES);
   onTestFinished(async () => {

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { checkExample } from '../support/check-example.js';
 import { examplesOf } from '../support/manual.js';
-import { ComposeProject, HOST_USER, NODES, waitForLab } from './compose-project.js';
+import { ComposeProject, HOST_USER, NODES } from './compose-project.js';
 
 /** These blocks need a second computer, or never exit. */
 const NOT_RUN = /minichain start|chain --follow/;
@@ -26,7 +26,6 @@ export class UnbuiltClone {
 
   async up(): Promise<void> {
     await this.project.run('docker compose up -d --wait node1 node2 node3 lab');
-    await waitForLab(this.project.url('node1'));
   }
 
   get env(): NodeJS.ProcessEnv {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
 import { openBrowser, visit } from '../../web/browser.js';
-import { ComposeProject, NODES, waitForLab } from '../compose-project.js';
+import { ComposeProject, NODES } from '../compose-project.js';
 
 /**
  * Starts the nodes and their lab.
@@ -19,7 +19,6 @@ export async function startWithLab(suffix: string, stalePort?: number): Promise<
     project.variables['NODE2_PORT'] = String(stalePort);
   }
   await project.run(`docker compose up -d --wait ${NODES.join(' ')} lab`);
-  await waitForLab(project.url('node1'));
   return project;
 }
 

@@ -2,6 +2,7 @@
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { renameSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError, EXIT } from '../../../cli/kit/exit.js';
@@ -15,7 +16,7 @@ import { refusalOf } from '../cluster-refusal.js';
 import { Cluster } from '../cluster.js';
 import { controlPathBeside, openControl } from '../control-socket.js';
 import { planNode, type PlannedNode } from '../plan/plan-cluster.js';
-import { reviveNode } from '../processes/until-up.js';
+import { reviveNode, whyNotUp } from '../processes/until-up.js';
 import { HEARTBEAT_MS, TARGETS_FILE, type KeptNode } from './keeper-channel.js';
 import { Keepers } from './keepers.js';
 import { containerIdsOf, planContainers } from './plan-containers.js';
@@ -24,6 +25,8 @@ import { containerIdsOf, planContainers } from './plan-containers.js';
 const GATHER_MS = 2 * HEARTBEAT_MS;
 /** After its own SIGTERM, the lab waits this long to see whether Compose stops the nodes too. */
 const NODES_STOP_MS = 3_000;
+/** Nodes whose lab is off never connect. After this time without any node, the lab counts as ready all the same. */
+const NO_NODES_MS = 10_000;
 
 /**
  * Controls the nodes until a signal arrives, and then stops only the added ones. When all the nodes' containers have
@@ -41,8 +44,10 @@ export async function runLab(terminal: Terminal): Promise<never> {
   });
   const noContainers = once(keepers.events, 'none');
   keepers.listen();
+  const withoutNodes = setTimeout(showReady, NO_NODES_MS);
   const first = await Promise.race([keepers.first, signal]);
   if (first === undefined) process.exit(0);
+  clearTimeout(withoutNodes);
   await sleep(GATHER_MS);
 
   const cluster = await newCluster(own, first, keepers, terminal);
@@ -51,6 +56,7 @@ export async function runLab(terminal: Terminal): Promise<never> {
   await takeOver(cluster, keepers, addedData);
   const closeControl = await openControl(controlPathBeside(socket), cluster);
   cluster.print(`The lab controls ${keepers.present.join(', ')}`);
+  void whyNotUp(cluster, keepers.present).then(showReady);
 
   await Promise.race([signal, noContainers]);
   closeControl();
@@ -60,6 +66,11 @@ export async function runLab(terminal: Terminal): Promise<never> {
   if (!addedData.needsHandover || keepers.present.length === 0) await addedData.retire();
   if (isSignalled) process.exit(0);
   return process.execve!(process.execPath, [process.execPath, ...process.argv.slice(1)], process.env);
+}
+
+/** Compose's health check looks for this file. Its folder is in memory, and so is empty when the container starts. */
+function showReady(): void {
+  writeFileSync(join(tmpdir(), 'lab-is-ready'), '');
 }
 
 async function newCluster(own: PlannedNode, first: KeptNode, keepers: Keepers, terminal: Terminal): Promise<Cluster> {
