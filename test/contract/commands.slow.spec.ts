@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { shellQuote } from '../../src/common/text/shell-quote.js';
 import { checkExample } from '../support/check-example.js';
 import { startChild } from '../support/child.js';
-import { ClusterProcess } from '../support/cluster-process.js';
+import { ALL_NODES, ClusterProcess } from '../support/cluster-process.js';
 import { MINICHAIN } from '../support/launcher.js';
 import { examplesOf, fencesOf } from '../support/manual.js';
 import { needOf } from '../support/programs.js';
@@ -171,7 +171,7 @@ describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => 
   }
 
   async function startLikeNpm(path: string, options: readonly string[]): Promise<ClusterProcess> {
-    const fresh = await ClusterProcess.start(path, { options, difficulty: 4, mayGrow: true });
+    const fresh = await ClusterProcess.start(path, { options, difficulty: 4, mayGrow: true, miners: ALL_NODES });
     onTestFinished(async () => void (await fresh.stop()));
     return fresh;
   }

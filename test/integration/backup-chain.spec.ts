@@ -7,7 +7,7 @@ import { removableDirectory } from '../support/removable-directory.js';
 
 async function startCluster(options: string[] = []) {
   const directory = removableDirectory();
-  const cluster = await ClusterProcess.start(directory.path, { options });
+  const cluster = await ClusterProcess.start(directory.path, { options, miners: [] });
   onTestFinished(async () => {
     await cluster.stop();
     directory.remove();

@@ -11,7 +11,7 @@ const directory = removableDirectory();
 let cluster: ClusterProcess;
 
 beforeAll(async () => {
-  cluster = await ClusterProcess.start(directory.path, { settings: 'auto_mine = false\n[coins]\nenabled = true' });
+  cluster = await ClusterProcess.start(directory.path, { miners: [], settings: '[coins]\nenabled = true' });
 });
 afterAll(async () => {
   await cluster.stop();

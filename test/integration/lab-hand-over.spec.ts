@@ -13,8 +13,8 @@ const directory = removableDirectory();
 let cluster: ClusterProcess;
 
 beforeAll(async () => {
-  const settings = 'auto_mine = false\n[coins]\nenabled = true\nmaturity = 1';
-  cluster = await ClusterProcess.start(directory.path, { settings, mayGrow: true });
+  const settings = '[coins]\nenabled = true\nmaturity = 1';
+  cluster = await ClusterProcess.start(directory.path, { settings, miners: [], mayGrow: true });
 });
 
 afterAll(async () => {

@@ -1,8 +1,9 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import type { Peers } from '../../src/node/core/peers/rest/peers-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 
 let directory: ReturnType<typeof removableDirectory>;
@@ -13,11 +14,7 @@ beforeAll(async () => {
   cluster = await ClusterProcess.start(directory.path);
 });
 
-beforeEach(async () => {
-  const answering = await Promise.any([1, 2, 3].map(async (n) => ((await cluster.lab(n)) ? n : n)));
-  await cluster.post(answering, '/lab/reset');
-  for (const n of [1, 2, 3]) await cluster.connected(n, 2);
-});
+settleAfterEach(() => cluster);
 
 afterAll(async () => {
   if ((await cluster.stop()) !== 0) throw new Error(`the cluster did not stop cleanly:\n${cluster.output}`);
@@ -196,7 +193,9 @@ describe('the lab of a real cluster', () => {
     await cluster.post(3, '/lab/heal');
     expect(await cluster.lab(3)).toMatchObject({ mining: { mode: 'off' } });
     await cluster.post(3, '/lab/reset');
-    for (const n of [1, 2, 3]) expect(await cluster.lab(n)).toMatchObject({ mining: { mode: 'entries', hashRate: 0 } });
+    for (const [i, mode] of ['entries', 'off', 'off'].entries()) {
+      expect(await cluster.lab(i + 1)).toMatchObject({ mining: { mode, hashRate: 0 } });
+    }
   });
 
   it('divides the hash rate by shares, and redistributes it when a node stops or starts', async () => {

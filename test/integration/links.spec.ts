@@ -1,7 +1,5 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { LAUNCHER } from '../support/launcher.js';
+import { run } from '../support/cli-rig.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { waitFor } from '../support/wait.js';
@@ -14,8 +12,9 @@ describe('minichain peers', () => {
   const { create } = useNodeProcesses({ BLOCKCHAIN_AUTO_MINE: 'false', BLOCKCHAIN_DIFFICULTY: '0' });
 
   const minichain = async (node: NodeProcess, ...args: string[]): Promise<string> => {
-    const run = promisify(execFile);
-    return (await run(process.execPath, [LAUNCHER, 'peers', ...args, '--url', node.url])).stdout;
+    const { code, out, err } = await run(['peers', ...args, '--url', node.url]);
+    expect(code, err).toBe(0);
+    return out;
   };
   const linkOf = async (node: NodeProcess, other: NodeProcess): Promise<PeersBody['peers'][number] | undefined> =>
     (await node.get<PeersBody>('/peers')).peers.find(({ id }) => id === other.nodeId);

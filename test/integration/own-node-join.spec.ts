@@ -36,7 +36,7 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
   }
 
   it('finds a cluster, mines, loses a fork, comes back, and ends when the chain changes', async () => {
-    const cluster = await ClusterProcess.startTemporary([], 'auto_mine = false');
+    const cluster = await ClusterProcess.startTemporary({ miners: [] });
     onTestFinished(async () => void (await cluster.stop()));
     const url = ['--url', cluster.url(1)];
     const ada = joinWith(url);
@@ -82,7 +82,7 @@ describe.skipIf(need.isMissing)(`minichain assignment own-node --join${need.note
   });
 
   it('gets the cheats of the lab, and a side of a split', async () => {
-    const cluster = await ClusterProcess.startTemporary([], 'auto_mine = false');
+    const cluster = await ClusterProcess.startTemporary({ miners: [] });
     onTestFinished(async () => void (await cluster.stop()));
     const ada = joinWith(['--url', cluster.url(1)]);
     await ada.says(...NODES.map((n) => `Connected to node-${n}.`));

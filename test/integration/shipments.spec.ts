@@ -29,7 +29,7 @@ describe.skipIf(ssh.isMissing)(`the shipments example${ssh.note}`, () => {
 
   beforeAll(async () => {
     directory = removableDirectory();
-    cluster = await ClusterProcess.startTemporary(['--members']);
+    cluster = await ClusterProcess.startTemporary({ options: ['--members'] });
     handover = await runShipments(cluster, join(directory.path, 'audit'));
   }, 180_000);
   afterAll(async () => {

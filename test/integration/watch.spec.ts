@@ -14,7 +14,7 @@ const screens: Tmux[] = [];
 let cluster: ClusterProcess;
 
 beforeAll(async () => {
-  cluster = await ClusterProcess.start(directory.path, { settings: 'auto_mine = false' });
+  cluster = await ClusterProcess.start(directory.path, { miners: [] });
 });
 
 afterEach(async ({ task }) => {

@@ -1,10 +1,12 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import type { ClusterChain } from '../../src/playground/lab/in-node/cluster-port.js';
 import type { LabView } from '../../src/playground/lab/in-node/lab-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { freePort, freeRow, ROW_LENGTH } from './free-port.js';
+import { isIdle } from './idle-lab.js';
 import { LAUNCHER } from './launcher.js';
 import { onOutput } from './on-output.js';
 import { removableDirectory } from './removable-directory.js';
@@ -12,25 +14,48 @@ import { waitFor } from './wait.js';
 
 /** A command's exit code and its combined standard output and error. */
 export interface CommandResult {
-  readonly code: number | null;
+  readonly code: number;
   readonly text: string;
 }
 
-/** Runs a `minichain` command against the node at `url`. */
+/** Runs a `minichain` command in this process, against the node at `url`. */
 export async function runCommand(url: string, ...args: readonly string[]): Promise<CommandResult> {
-  const child = spawn(process.execPath, [LAUNCHER, ...args], {
-    env: { PATH: process.env['PATH'], TMPDIR: process.env['TMPDIR'], MINICHAIN_URL: url },
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
+  // Most browser tests run no command, and need not load them.
+  const { runCli } = await import('../../src/run-cli.js');
   let text = '';
-  onOutput(child, (chunk) => (text += chunk));
-  const code = await new Promise<number | null>((resolveCode) => child.once('close', resolveCode));
+  const output = { write: (part: string | Uint8Array) => (text += Buffer.from(part).toString()) };
+  const code = await runCli(args, {
+    env: { MINICHAIN_URL: url },
+    stdin: Readable.from([]),
+    stdout: output,
+    stderr: output,
+  });
   return { code, text };
 }
 
 /** Returns the three REST ports, and then the three peer ports. */
 function portsOfRow(first: number): number[] {
   return [first, first + ROW_LENGTH / 2].flatMap((port) => [port, port + 1, port + 2]);
+}
+
+export const ALL_NODES: readonly number[] = [1, 2, 3];
+
+interface ClusterOptions {
+  /** Extra lines of TOML. */
+  readonly settings?: string;
+  readonly options?: readonly string[];
+  /** The program that runs the cluster. It may build the project first. */
+  readonly program?: readonly string[];
+  /** The output to wait for instead of the usual. */
+  readonly until?: RegExp;
+  /** Gives the nodes consecutive ports, with room for up to 12 nodes. */
+  readonly mayGrow?: boolean;
+  readonly difficulty?: number;
+  /**
+   * The nodes that mine by themselves; added nodes do as node-1 does. By default that is only node-1, because several
+   * miners race for each entry, and sometimes fork. Members take turns, so all of them mine.
+   */
+  readonly miners?: readonly number[];
 }
 
 /** A real `minichain cluster` process with three nodes and the lab enabled. */
@@ -55,13 +80,7 @@ export class ClusterProcess {
     this.#child.once('close', (code, signal) => (this.#exit = code ?? signal));
   }
 
-  /**
-   * Starts the cluster and resolves when all nodes are connected.
-   * @param init.settings extra lines of TOML.
-   * @param init.program the program that runs the cluster. It may build the project first.
-   * @param init.until the output to wait for instead.
-   * @param init.mayGrow gives the nodes consecutive ports, with room for up to 12 nodes.
-   */
+  /** Starts the cluster and resolves when all nodes are connected. */
   static async start(
     directory: string,
     {
@@ -71,25 +90,19 @@ export class ClusterProcess {
       until = /three nodes connected|Ctrl-C ends/,
       mayGrow = false,
       difficulty = 2,
-    }: {
-      readonly settings?: string;
-      readonly options?: readonly string[];
-      readonly program?: readonly string[];
-      readonly until?: RegExp;
-      readonly mayGrow?: boolean;
-      readonly difficulty?: number;
-    } = {},
+      miners = options.includes('--members') ? ALL_NODES : [1],
+    }: ClusterOptions = {},
   ): Promise<ClusterProcess> {
     mkdirSync(directory, { recursive: true });
     const ports = mayGrow ? portsOfRow(await freeRow()) : await Promise.all(Array.from({ length: 6 }, freePort));
     const bootstrap = ports.slice(3).map((port) => `"127.0.0.1:${port}"`);
-    for (const n of [1, 2, 3]) {
+    for (const n of ALL_NODES) {
       const toml = [
         '[node]',
         `node_id = "node-${n}"\nhttp_port = ${ports[n - 1]}\np2p_port = ${ports[n + 2]}`,
         `data_dir = ${JSON.stringify(join(directory, `data${n}`))}`,
         `[network]\nbootstrap_nodes = [${bootstrap.join(', ')}]\nheartbeat_seconds = 1`,
-        `[blockchain]\ndifficulty = ${difficulty}\nthreads = 1\n${settings}`,
+        `[blockchain]\ndifficulty = ${difficulty}\nthreads = 1\nauto_mine = ${miners.includes(n)}\n${settings}`,
       ];
       writeFileSync(join(directory, `node${n}.toml`), `${toml.join('\n')}\n`);
     }
@@ -116,9 +129,9 @@ export class ClusterProcess {
   }
 
   /** Starts a cluster in a temporary directory, which stop() removes. */
-  static async startTemporary(options: readonly string[] = [], settings = ''): Promise<ClusterProcess> {
+  static async startTemporary(init: ClusterOptions = {}): Promise<ClusterProcess> {
     const directory = removableDirectory();
-    const cluster = await ClusterProcess.start(directory.path, { options, settings });
+    const cluster = await ClusterProcess.start(directory.path, init);
     cluster.#temporary = directory;
     return cluster;
   }
@@ -183,6 +196,41 @@ export class ClusterProcess {
     const hasStarted = async (): Promise<boolean | undefined> =>
       (await this.lab(1)).chains?.some((chain) => chain.isCurrent && !chain.isStarting && isWanted(chain));
     await waitFor('all nodes run on the expected chain', hasStarted, 90_000);
+  }
+
+  /** Waits until no lesson owns the lab, and all nodes are back on one of the reader's chains. */
+  async lessonHasLeft(): Promise<void> {
+    await this.onChain(({ lesson }) => lesson === undefined);
+    await waitFor('the lesson has given up the lab', async () => isIdle(await this.lab(1)), 90_000);
+  }
+
+  /**
+   * Ends what a test has left in the lab, and waits until all nodes run on one tip, are connected and have nothing to
+   * mine. The nodes stay on their chain.
+   */
+  async settle(): Promise<void> {
+    const { n, lab } = await waitFor('no change of chain is in progress', () => this.#labAtRest(), 90_000);
+    const lease = lab.owner?.lease;
+    for (const path of [...(lease === undefined ? [] : [`/lab/leases/${lease}/end`]), '/lab/reset']) {
+      const response = await this.post(n, path);
+      if (!response.ok) throw new Error(`POST ${path} of node-${n}: ${response.status} ${await response.text()}`);
+    }
+    await waitFor('the nodes are connected, and agree', () => this.#agreeAtRest(), 90_000);
+  }
+
+  /** Returns the lab of the first node that responds, unless the chain is changing. */
+  async #labAtRest(): Promise<{ n: number; lab: LabView } | false> {
+    const first = await Promise.any(ALL_NODES.map(async (n) => ({ n, lab: await this.lab(n) })));
+    return isIdle({ chains: first.lab.chains }) && first;
+  }
+
+  async #agreeAtRest(): Promise<boolean> {
+    const all = await Promise.all(ALL_NODES.map((n) => this.get<Status>(n, '/status')));
+    if (all.some(({ peers, mining }) => peers.connected < 2 || mining.active)) return false;
+    const count = (field: 'tip' | 'chainWork'): number => new Set(all.map((status) => status[field])).size;
+    // Only a further block decides a tie.
+    if (count('tip') > 1 && count('chainWork') === 1) await this.mine(1, 1);
+    return count('tip') === 1;
   }
 
   /** Waits until node `n` has exactly `others` peers. */

@@ -27,7 +27,7 @@ it.skipIf(ssh.isMissing)(
   `verify.html accepts the shipments example and rejects every tampered copy${ssh.note}`,
   { timeout: 180_000 },
   async () => {
-    const cluster = await ClusterProcess.startTemporary(['--members']);
+    const cluster = await ClusterProcess.startTemporary({ options: ['--members'] });
     onTestFinished(async () => void (await cluster.stop()));
     const { folder, members } = await runShipments(cluster, join(temporaryDirectory(), 'audit'));
     const page = await openVerifyPage(browser);

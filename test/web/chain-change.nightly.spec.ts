@@ -1,6 +1,7 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { FIRST_NETWORK_CHAPTER, FIRST_RULES_CHAPTER } from '../../src/page/model/route.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser } from './browser.js';
 import { changeChainUnder } from './chain-change.js';
 import { startOnOwnChain, type OwnChain } from './own-chain.js';
@@ -12,6 +13,7 @@ beforeAll(async () => {
   browser = await openBrowser();
   chain = await startOnOwnChain({ mayGrow: true });
 });
+settleAfterEach(() => chain.cluster);
 afterAll(async () => {
   await browser.close();
   await chain.stop();

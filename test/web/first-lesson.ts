@@ -6,7 +6,7 @@ import type { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
 import { visit } from './browser.js';
 import { play } from './chapters.js';
-import { BROKEN_GERMAN, FIRST_LESSON } from './summaries.js';
+import { BROKEN_GERMAN, FIRST_LESSON } from '../lessons/summaries.js';
 
 const SCREEN = { width: 1024, height: 768 };
 const LAPTOP = { width: 1280, height: 800 };

@@ -1,5 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser } from './browser.js';
 import { firstStep, play } from './chapters.js';
 import { setHidden } from './hide.js';
@@ -14,6 +15,7 @@ let chain: OwnChain;
 beforeAll(async () => {
   [browser, chain] = await Promise.all([openBrowser(), startOnOwnChain()]);
 });
+settleAfterEach(() => chain.cluster);
 afterAll(() => Promise.all([browser.close(), chain.stop()]));
 
 async function open(path: string, node = 1): Promise<Page> {
@@ -95,7 +97,6 @@ it('the page reads a lab again whose response was lost', async () => {
   await lost.promise;
   await page.unrouteAll({ behavior: 'ignoreErrors' });
   await expect.poll(() => race.getAttribute('aria-pressed')).toBe('true');
-  await chain.cluster.post(1, '/lab/reset');
 });
 
 it('after a restart, the page offers the chain that was last in use, and lists all', async () => {

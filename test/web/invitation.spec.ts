@@ -1,6 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type VisitOptions } from './browser.js';
 import { button } from './lab-controls.js';
@@ -11,6 +12,7 @@ let cluster: ClusterProcess;
 beforeAll(async () => {
   [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary()]);
 });
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   await cluster.stop();
@@ -78,7 +80,7 @@ async function postInsteadOfPaying(page: Page): Promise<void> {
 }
 
 it('leads to the form for entries in a cluster with coins', async () => {
-  const withCoins = await ClusterProcess.startTemporary(['--coins']);
+  const withCoins = await ClusterProcess.startTemporary({ options: ['--coins'] });
   onTestFinished(async () => void (await withCoins.stop()));
   await postInsteadOfPaying(await open({}, withCoins));
 });

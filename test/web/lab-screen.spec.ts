@@ -1,6 +1,7 @@
 import type { Browser, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, type VisitOptions } from './browser.js';
@@ -16,12 +17,9 @@ let browser: Browser;
 let cluster: ClusterProcess;
 beforeAll(async () => {
   const settings = `[lab]\ngrafana_url = "${GRAFANA}"`;
-  [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary([], settings)]);
+  [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary({ settings })]);
 });
-beforeEach(async () => {
-  await cluster.post(1, '/lab/reset');
-  for (const n of [1, 2, 3]) await cluster.connected(n, 2);
-});
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   await cluster.stop();

@@ -3,11 +3,11 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTes
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import type { NodeProcess } from '../support/node-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { blockNames, openBrowser, visit, type Visit } from './browser.js';
 import { button, curlCommands, FORK, hoverOverKill, selectNode, station } from './lab-controls.js';
-import { resetLab } from './reset-lab.js';
 import { startThreeNodes } from './three-nodes.js';
 
 const ALL = [1, 2, 3];
@@ -26,11 +26,11 @@ describe('the lab of a cluster', () => {
   let cluster: ClusterProcess;
   let visited: Visit;
   beforeAll(async () => {
-    cluster = await ClusterProcess.startTemporary();
+    cluster = await ClusterProcess.startTemporary({ miners: [2] });
     await cluster.agree(await cluster.mine(1, 3), ...ALL);
   });
+  settleAfterEach(() => cluster);
   beforeEach(async () => {
-    await resetLab(cluster);
     visited = await visit(browser, { url: cluster.url(1) }, { details: true });
     await visited.page.getByRole('heading', { name: 'Lab' }).waitFor();
   });

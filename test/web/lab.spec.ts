@@ -5,11 +5,11 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTes
 import type { Forks } from '../../src/node/core/chain/rest/fork-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit, type Visit } from './browser.js';
 import { button, chooseFromMenu, FORK, hoverOverKill, selectNode, wire, curlCommands } from './lab-controls.js';
-import { resetLab } from './reset-lab.js';
 
 const ALL = [1, 2, 3];
 
@@ -25,10 +25,10 @@ describe('the lab of a cluster', () => {
   let cluster: ClusterProcess;
   let visited: Visit;
   beforeAll(async () => {
-    cluster = await ClusterProcess.startTemporary();
+    cluster = await ClusterProcess.startTemporary({ miners: [2] });
   });
+  settleAfterEach(() => cluster);
   beforeEach(async () => {
-    await resetLab(cluster);
     visited = await visit(browser, { url: cluster.url(1) }, { details: true });
     await visited.page.getByRole('heading', { name: 'Lab' }).waitFor();
   });
@@ -49,12 +49,13 @@ describe('the lab of a cluster', () => {
     await page.getByRole('heading', { name: 'The network is split.' }).waitFor();
     await button(page, 'Stop mining and heal').click();
     await page.getByText(/^All 3 nodes agree on block \d+\.$/).waitFor();
-    // If each side has one block, two nodes may both mine the block that ends the tie, which forks after block 1.
     await page
       .locator('.news')
-      .getByText(/^Reorganisation: node-\d.* changed branch after block [01]: \d+ blocks? disconnected/)
+      .getByText(/^Reorganisation: node-\d.* changed branch after block 0: \d+ blocks? disconnected/)
       .waitFor();
-    for (const n of ALL) expect((await cluster.lab(n)).mining).toMatchObject({ mode: 'entries', hashRate: 0 });
+    for (const [i, mode] of ['off', 'entries', 'off'].entries()) {
+      expect((await cluster.lab(i + 1)).mining).toMatchObject({ mode, hashRate: 0 });
+    }
     await cluster.agree((await cluster.get<Forks>(1, '/forks')).tip.hash, ...ALL);
 
     // A block that lost immediately may not have reached every node. The page learned about it from its miner, so merge
@@ -230,7 +231,7 @@ describe('a first visit to a cluster', () => {
 
 describe('a cluster with members', () => {
   it('shows what is final, and who is missing while nothing becomes final', { tags: 'costly' }, async () => {
-    const cluster = await ClusterProcess.startTemporary(['--members']);
+    const cluster = await ClusterProcess.startTemporary({ options: ['--members'] });
     onTestFinished(async () => void (await cluster.stop()));
     // Wait until the founders' approvals are final.
     const start = await waitFor('the member list is in the log', async () => {

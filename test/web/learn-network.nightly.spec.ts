@@ -1,10 +1,11 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { MAX } from '../../src/client/lab/lab-limits.js';
-import { ClusterProcess } from '../support/cluster-process.js';
+import { ALL_NODES, ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { firstStep, play } from './chapters.js';
@@ -22,9 +23,10 @@ afterAll(() => browser.close());
 describe('the chapters that use the lab', () => {
   let cluster: ClusterProcess;
   beforeAll(async () => {
-    cluster = await ClusterProcess.startTemporary();
+    cluster = await ClusterProcess.startTemporary({ miners: ALL_NODES });
     await cluster.agree(await cluster.mine(1, 2), 1, 2, 3);
   });
+  settleAfterEach(() => cluster);
   afterAll(() => cluster.stop());
 
   /** Leaves the nodes on the lesson's chain, so that the next chapter begins without a restart. */
@@ -32,7 +34,7 @@ describe('the chapters that use the lab', () => {
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=6' });
     await firstStep(page);
     await page.context().close();
-    await waitFor('the lease has ended', async () => (await cluster.lab(1)).owner === undefined, EXPIRY_MS);
+    await cluster.settle();
   }
 
   it.each([
@@ -91,7 +93,6 @@ describe('the chapters that use the lab', () => {
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
     await page.locator('.learn').getByText('were changed outside it').waitFor({ timeout: 20_000 });
     await page.context().close();
-    await cluster.post(1, '/lab/heal');
   });
 
   it('keep their lab settings while the tab is open, and undo them when it is closed', async () => {

@@ -2,6 +2,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { firstStep } from './chapters.js';
@@ -11,6 +12,7 @@ let cluster: ClusterProcess;
 beforeAll(async () => {
   [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary()]);
 });
+settleAfterEach(() => cluster);
 afterAll(() => Promise.all([browser.close(), cluster.stop()]));
 
 it.each([

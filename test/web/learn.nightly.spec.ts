@@ -1,9 +1,10 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser, visit } from './browser.js';
 import { checkChapter, SAMPLE_CHAPTERS } from './first-lesson.js';
-import { FIRST_LESSON } from './summaries.js';
+import { FIRST_LESSON } from '../lessons/summaries.js';
 
 let browser: Browser;
 beforeAll(async () => {
@@ -16,6 +17,7 @@ describe('the chapters of the guided mode', () => {
   beforeAll(async () => {
     cluster = await ClusterProcess.startTemporary();
   });
+  settleAfterEach(() => cluster);
   afterAll(() => cluster.stop());
 
   it('chapter 8 shows on the cards who pays whom', async () => {

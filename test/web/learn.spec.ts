@@ -2,11 +2,12 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
 import { checkChapter, SAMPLE_CHAPTERS } from './first-lesson.js';
 import { openLesson } from './lesson-menu.js';
-import { FIRST_LESSON } from './summaries.js';
+import { FIRST_LESSON } from '../lessons/summaries.js';
 import { visitForTest } from './visit-for-test.js';
 
 let browser: Browser;
@@ -20,6 +21,7 @@ describe('the chapters of the guided mode', () => {
   beforeAll(async () => {
     cluster = await ClusterProcess.startTemporary();
   });
+  settleAfterEach(() => cluster);
   afterAll(() => cluster.stop());
 
   it('ask before they end an experiment, repair the network, and report what they repaired', async () => {
@@ -60,7 +62,7 @@ describe('the chapters of the guided mode', () => {
     await page.getByRole('heading', { name: 'Lab' }).waitFor();
     await page.getByRole('button', { name: 'Lessons' }).click();
     await page.getByRole('link', { name: '1. Blocks 45 min 1 of 10 chapters' }).waitFor();
-    await cluster.onChain(({ isFirst }) => isFirst);
+    await cluster.lessonHasLeft();
     expect((await cluster.lab(2)).mining.hashRate).toBe(0);
     await page.context().close();
   });
@@ -72,12 +74,9 @@ describe('the chapters of the guided mode', () => {
 });
 
 it('a chapter that needs another chain changes nothing during a class', async () => {
-  const cluster = await ClusterProcess.startTemporary([
-    '--class-host',
-    '127.0.0.1',
-    '--class-port',
-    String(await freePort()),
-  ]);
+  const cluster = await ClusterProcess.startTemporary({
+    options: ['--class-host', '127.0.0.1', '--class-port', String(await freePort())],
+  });
   onTestFinished(async () => void (await cluster.stop()));
   const before = await cluster.lab(1);
   for (const path of ['?learn=money', '?learn=10']) {

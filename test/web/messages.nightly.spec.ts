@@ -1,8 +1,9 @@
 import type { Browser, Locator, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RecordedMessage, RecordedMessages } from '../../src/client/answers.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, type Visit, type VisitOptions } from './browser.js';
@@ -10,7 +11,6 @@ import { allLines, arrows, details, mineEverywhere, POLL, rows, total } from './
 import { forwardTo, type Forward } from './forward.js';
 import { setHidden } from './hide.js';
 import { button } from './lab-controls.js';
-import { resetLab } from './reset-lab.js';
 import { visitForTest } from './visit-for-test.js';
 
 const ALL = [1, 2, 3];
@@ -23,7 +23,7 @@ beforeAll(async () => {
   [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary()]);
   forward = await forwardTo(cluster.url(1));
 });
-beforeEach(() => resetLab(cluster));
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   forward.close();

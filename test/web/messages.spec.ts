@@ -1,14 +1,14 @@
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RecordedMessages } from '../../src/client/answers.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, type Visit, type VisitOptions } from './browser.js';
 import { allLines, arrows, details, mineEverywhere, POLL, total } from './diagram.js';
 import { forwardTo, type Forward } from './forward.js';
 import { button } from './lab-controls.js';
-import { resetLab } from './reset-lab.js';
 import { visitForTest } from './visit-for-test.js';
 
 let browser: Browser;
@@ -19,7 +19,7 @@ beforeAll(async () => {
   [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary()]);
   forward = await forwardTo(cluster.url(1));
 });
-beforeEach(() => resetLab(cluster));
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   forward.close();

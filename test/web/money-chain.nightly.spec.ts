@@ -3,6 +3,7 @@ import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { NodeProcess } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, type VisitOptions } from './browser.js';
 import { play } from './chapters.js';
@@ -23,6 +24,7 @@ describe('the lesson about money in a cluster', () => {
   beforeAll(async () => {
     chain = await startOnOwnChain();
   });
+  settleAfterEach(() => chain.cluster);
   afterAll(() => chain.stop());
 
   it('offers the way back after its tab was closed, also in another browser', async () => {

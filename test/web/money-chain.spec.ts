@@ -1,5 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser, type VisitOptions } from './browser.js';
 import { changeChainUnder } from './chain-change.js';
 import { begins, link, startOnOwnChain, type OwnChain } from './own-chain.js';
@@ -19,6 +20,7 @@ describe('the lesson about money in a cluster', () => {
   beforeAll(async () => {
     chain = await startOnOwnChain();
   });
+  settleAfterEach(() => chain.cluster);
   afterAll(() => chain.stop());
 
   it("keeps one chain for its chapters, replaces it before the rewards end, and returns to the reader's", async () => {

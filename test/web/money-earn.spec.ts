@@ -4,7 +4,7 @@ import { MinichainClient } from '../../src/client/minichain-client.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { openBrowser } from './browser.js';
 import { hiddenControls, oneLine, openOnPhone, playThrough } from './money-on-phone.js';
-import { MONEY_LESSON } from './summaries.js';
+import { MONEY_LESSON } from '../lessons/summaries.js';
 
 let browser: Browser;
 beforeAll(async () => {

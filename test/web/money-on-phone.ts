@@ -3,7 +3,7 @@ import { expect } from 'vitest';
 import { seriousFaults } from './axe.js';
 import { visit, type Visit } from './browser.js';
 import { firstStep, play } from './chapters.js';
-import { BROKEN_TEXT } from './summaries.js';
+import { BROKEN_TEXT } from '../lessons/summaries.js';
 
 const PHONE = { width: 390, height: 844 };
 

@@ -5,10 +5,11 @@ import type { StoredBlock } from '../../src/client/answers.js';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import { formatAmount } from '../../src/consensus/coins/amount.js';
 import { ClusterProcess } from '../support/cluster-process.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, type Visit, type VisitOptions } from './browser.js';
 import { play } from './chapters.js';
-import { MONEY_LESSON } from './summaries.js';
+import { MONEY_LESSON } from '../lessons/summaries.js';
 import { visitForTest } from './visit-for-test.js';
 
 const PHONE = { width: 390, height: 844 };
@@ -17,8 +18,9 @@ const WAIT_MS = 60_000;
 let browser: Browser;
 let cluster: ClusterProcess;
 beforeAll(async () => {
-  [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary(['--coins'])]);
+  [browser, cluster] = await Promise.all([openBrowser(), ClusterProcess.startTemporary({ options: ['--coins'] })]);
 });
+settleAfterEach(() => cluster);
 afterAll(() => Promise.all([browser.close(), cluster.stop()]));
 
 it('the chapter about fees mines by fee per byte, and lifts its limit when the reader goes on', async () => {

@@ -1,16 +1,16 @@
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { NodeProcess } from '../support/node-process.js';
 import { needOf } from '../support/programs.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { waitFor } from '../support/wait.js';
 import { play } from './chapters.js';
 import { forwardTo, type Forward } from './forward.js';
 import { button, selectNode, waitForLastNode } from './lab-controls.js';
 import { HOST, openBrowserForNginx, startNginx } from './nginx.js';
-import { resetLab } from './reset-lab.js';
 import { visitForTest } from './visit-for-test.js';
 
 const ALL = [1, 2, 3];
@@ -22,10 +22,10 @@ let cluster: ClusterProcess;
 let forward: Forward;
 
 beforeAll(async () => {
-  [browser, cluster] = await Promise.all([openBrowserForNginx(), ClusterProcess.startTemporary()]);
+  [browser, cluster] = await Promise.all([openBrowserForNginx(), ClusterProcess.startTemporary({ miners: [2] })]);
   forward = await forwardTo(cluster.url(1));
 });
-beforeEach(() => resetLab(cluster));
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   forward.close();
@@ -47,7 +47,7 @@ describe('the page through a forwarded port', () => {
     const { page } = await visitForTest(browser, forward.url, { path: '?learn=1' });
     expect(await play(page, 1)).toMatch(/You guessed right: every node\./);
     await page.getByRole('link', { name: 'Close' }).click();
-    await cluster.onChain(({ isFirst }) => isFirst);
+    await cluster.lessonHasLeft();
     expect((await cluster.lab(2)).mining.hashRate).toBe(0);
   });
 

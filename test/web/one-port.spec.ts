@@ -1,13 +1,13 @@
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { needOf } from '../support/programs.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { forwardTo, type Forward } from './forward.js';
 import { button, FORK, waitForLastNode } from './lab-controls.js';
 import { HOST, openBrowserForNginx, startNginx } from './nginx.js';
-import { resetLab } from './reset-lab.js';
 import { visitForTest } from './visit-for-test.js';
 
 const ALL = [1, 2, 3];
@@ -26,7 +26,7 @@ beforeAll(async () => {
   ]);
   forward = await forwardTo(cluster.url(1));
 });
-beforeEach(() => resetLab(cluster));
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   forward.close();

@@ -41,6 +41,7 @@ export async function startOnOwnChain({ mayGrow = false } = {}): Promise<OwnChai
 
   async function waitUntilBack(): Promise<void> {
     await cluster.onChain(({ name }) => name === own.network);
+    await cluster.lessonHasLeft();
     expect((await status()).tip).toBe(own.tip);
   }
 

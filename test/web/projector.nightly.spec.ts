@@ -5,6 +5,7 @@ import { CODES } from '../../src/page/language/language-files.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { Phone } from '../support/phone.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, visit } from './browser.js';
 import { play } from './chapters.js';
@@ -81,6 +82,7 @@ describe('the chapters at 1024x768', () => {
   beforeAll(async () => {
     cluster = await ClusterProcess.startTemporary();
   });
+  settleAfterEach(() => cluster);
   afterAll(() => cluster.stop());
 
   it.each(CODES)('show the entry, "Next", the letters of the tree and the Merkle path in %s', async (code) => {

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright-core';
-import { ClusterProcess } from '../support/cluster-process.js';
+import { ALL_NODES, ClusterProcess } from '../support/cluster-process.js';
 import { tourCommands } from '../support/manual.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { openBrowser, visit } from './browser.js';
@@ -38,7 +38,11 @@ try {
 
 /** Runs the README's tour until the chain has forked. */
 async function takeTour(): Promise<void> {
-  const cluster = await ClusterProcess.start(`${directory.path}/tour`, { difficulty: 4, mayGrow: true });
+  const cluster = await ClusterProcess.start(`${directory.path}/tour`, {
+    difficulty: 4,
+    mayGrow: true,
+    miners: ALL_NODES,
+  });
   try {
     const { page } = await visit(browser, { url: cluster.url(1) });
     await page.getByRole('heading', { name: 'Network lab' }).waitFor();

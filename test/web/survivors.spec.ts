@@ -1,16 +1,16 @@
 import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { Status } from '../../src/client/answers.js';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
+import { settleAfterEach } from '../support/settle-after-each.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser } from './browser.js';
 import { forwardTo } from './forward.js';
 import { button, selectNode, station } from './lab-controls.js';
 import { openLesson } from './lesson-menu.js';
-import { resetLab } from './reset-lab.js';
 import { visitForTest } from './visit-for-test.js';
 import { expectBalances, POLL, result, submit } from './wallets.js';
 
@@ -20,11 +20,11 @@ let cluster: ClusterProcess;
 beforeAll(async () => {
   [browser, cluster] = await Promise.all([
     openBrowser(),
-    ClusterProcess.start(directory.path, { options: ['--coins'], mayGrow: true }),
+    ClusterProcess.start(directory.path, { options: ['--coins'], mayGrow: true, miners: [3] }),
   ]);
   await new MinichainClient(cluster.url(1)).mine(4, { to: 'pat' });
 });
-beforeEach(() => resetLab(cluster));
+settleAfterEach(() => cluster);
 afterAll(async () => {
   await browser.close();
   await cluster.stop();
@@ -77,6 +77,7 @@ async function goOnWithout(dead: number, used: number, to: string): Promise<void
   await selectNode(page, dead);
   await button(page, `Kill node-${dead}`).click();
   await notice(page, `This page uses node-${used} until node-${dead}, which served it, is back.`).waitFor();
+  if (dead === 3) await cluster.post(used, '/lab/mining', { mode: 'entries' });
   const link = page.getByRole('link', { name: `Open the page of node-${used}` });
   expect(await link.getAttribute('href')).toContain(`${cluster.url(used)}/`);
   expect(await page.locator('select.language').isDisabled()).toBe(true);
@@ -149,7 +150,7 @@ it('edits the past, saves a proof and starts a lesson without its node', { tags:
   await page.getByText('Started node-1, which had not been running.').waitFor();
   await page.locator('.learn .task').waitFor();
   await page.getByRole('link', { name: 'Close' }).click();
-  await cluster.onChain(({ isFirst }) => isFirst);
+  await cluster.lessonHasLeft();
   await headline(page, new RegExp(`^All 3 nodes agree on block ${height}`));
 });
 

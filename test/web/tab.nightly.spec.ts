@@ -16,7 +16,7 @@ import { play } from './chapters.js';
 import { button } from './lab-controls.js';
 import { openLesson } from './lesson-menu.js';
 import { ageingScript, missingIn } from './old-browser.js';
-import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from './summaries.js';
+import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from '../lessons/summaries.js';
 import { copyWith, partOf, Tab, TAB_FILE, visitFile } from './tab.js';
 
 let browser: Browser;

@@ -16,7 +16,7 @@ import { openBrowser } from './browser.js';
 import { play } from './chapters.js';
 import { setHidden } from './hide.js';
 import { button, FORK, selectNode, wire } from './lab-controls.js';
-import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from './summaries.js';
+import { BROKEN_GERMAN, BROKEN_TEXT, FIRST_LESSON, MONEY_LESSON } from '../lessons/summaries.js';
 import { joinAsGuest, prepareForGuest, type Guest } from './tab-guest.js';
 import { Tab, TAB_FILE, visitFile } from './tab.js';
 

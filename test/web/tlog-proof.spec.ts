@@ -18,7 +18,7 @@ let node: { readonly url: string };
 
 beforeAll(async () => {
   browser = await openBrowser();
-  cluster = await ClusterProcess.startTemporary(['--members']);
+  cluster = await ClusterProcess.startTemporary({ options: ['--members'] });
   node = { url: cluster.url(1) };
 });
 afterAll(async () => {

@@ -5,7 +5,7 @@ import { postRate } from '../post-rate.js';
 import type { Contender, Delivery } from './contender.js';
 import { postJson, type JsonPost } from './post-json.js';
 
-const SETTINGS = 'auto_mine = false\n[mempool]\nmax_transactions = 1000000';
+const SETTINGS = '[mempool]\nmax_transactions = 1000000';
 
 /** Three nodes started by the built `minichain cluster` command. */
 export class Minichain implements Contender {
@@ -20,7 +20,7 @@ export class Minichain implements Contender {
   constructor(private readonly directory: string) {}
 
   async launch(): Promise<void> {
-    this.#launch = ClusterProcess.start(this.directory, { settings: SETTINGS });
+    this.#launch = ClusterProcess.start(this.directory, { settings: SETTINGS, miners: [] });
     this.#cluster = await this.#launch;
   }
 

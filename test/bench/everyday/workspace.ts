@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ClusterProcess } from '../../support/cluster-process.js';
+import { ALL_NODES, ClusterProcess } from '../../support/cluster-process.js';
 import { LAUNCHER } from '../../support/launcher.js';
 import { NodeProcess } from '../../support/node-process.js';
 import { removableDirectory } from '../../support/removable-directory.js';
@@ -55,7 +55,7 @@ export class Workspace {
   async startCluster(chain: string): Promise<ClusterProcess> {
     const [folder, nodes] = [this.newFolder(), [1, 2, 3]];
     for (const n of nodes) copyChain(chain, join(folder, `data${n}`));
-    const starting = ClusterProcess.start(folder, { difficulty: 0, mayGrow: true });
+    const starting = ClusterProcess.start(folder, { difficulty: 0, mayGrow: true, miners: ALL_NODES });
     this.onClose(async () => (await starting).stop());
     const cluster = await starting;
     await waitForIndex(nodes.map((n) => cluster.url(n)));
