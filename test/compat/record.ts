@@ -38,10 +38,12 @@ process.on('exit', () => {
   rmSync(root, { recursive: true, force: true });
 });
 
+const sparseChain = isAtLeast('1.1.0') ? await recordSparseChain() : undefined;
 const recording: Recording = {
   log: await recordLog(),
   coins: isAtLeast('0.7.0') ? await recordCoins() : undefined,
-  sparseChain: isAtLeast('1.1.0') ? await recordSparseChain() : undefined,
+  sparseChain,
+  lastChain: isAtLeast('2.1.0') ? sparseChain : undefined,
   abandonedEntryId: isAtLeast('2.0.0') ? await recordAbandonedNode() : undefined,
 };
 writeFileSync('recording.json', JSON.stringify(recording));
@@ -183,6 +185,11 @@ async function recordCoins(): Promise<CoinsRecording> {
   await start('acme', settings);
   ask('acme', 'mine 4 --to alice');
   const mined = pay('acme', 'alice bob 5 --mine');
+  const walletFile = isAtLeast('2.1.0') ? 'ada' : undefined;
+  if (walletFile !== undefined) {
+    cli(`wallet new ${walletFile}`);
+    pay('acme', `alice ${walletFile}.pub 7 --mine`);
+  }
   await stopAll();
   await startBoth();
   await stopAll();
@@ -201,14 +208,15 @@ async function recordCoins(): Promise<CoinsRecording> {
   const tip = await tipOf('acme');
   await stopAll();
   rmSync('rival', { recursive: true });
-  return { settings, tip, payments, balances };
+  return { settings, tip, payments, balances, walletFile };
 }
 
 async function recordSparseChain(): Promise<string> {
   await startCluster('lab', ['acme', 'bolt']);
   await request('acme', '/lab/new-chain', { difficulty: 2, outbound: 1 });
   await until('the cluster runs the new chain', async () => {
-    return (await request<{ network: string }>('acme', '/status')).network.startsWith('lab-');
+    const { chains } = await request<{ chains: { name: string; isStarting: boolean }[] }>('acme', '/lab');
+    return chains.some(({ name, isStarting }) => name.startsWith('lab-') && !isStarting);
   });
   await stopAll();
   for (const path of ['config', 'lab/node1', 'lab/node2']) rmSync(path, { recursive: true });

@@ -29,6 +29,8 @@ export interface CoinsRecording {
   readonly payments: { readonly mined: string; readonly pending: string; readonly dropped: string | undefined };
   /** The output of `balance alice bob --json`. */
   readonly balances: unknown;
+  /** The secret key of a wallet that has coins. Its public key is beside it. */
+  readonly walletFile: string | undefined;
 }
 
 /** The file recording.json in a release's archive. */
@@ -37,6 +39,8 @@ export interface Recording {
   readonly coins: CoinsRecording | undefined;
   /** The name of the sparse chain in lab/chains. */
   readonly sparseChain: string | undefined;
+  /** The chain that the cluster in `lab` was on when it ended. */
+  readonly lastChain: string | undefined;
   /** The entry that only an added node has. A killed cluster has left that node's folder in `abandoned`. */
   readonly abandonedEntryId: string | undefined;
 }

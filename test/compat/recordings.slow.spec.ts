@@ -49,7 +49,7 @@ function textsOf(jsonLines: string): string[] {
 
 describe.each(ARCHIVES)('the data in %s', (name) => {
   const recording = JSON.parse(extract(name, '-O', 'recording.json')) as Recording;
-  const { log, coins, sparseChain, abandonedEntryId } = recording;
+  const { log, coins, sparseChain, lastChain, abandonedEntryId } = recording;
   const { copiedKeys, stampedFile } = log;
   const processes = useSharedProcesses();
   const at = (path: string): string => join(processes.path, path);
@@ -193,7 +193,7 @@ describe.each(ARCHIVES)('the data in %s', (name) => {
   });
 
   if (coins !== undefined) {
-    it('has balances, and payments that keep their states', async () => {
+    it('has balances, payments that keep their states, and any wallet file', async () => {
       const node = await processes.create('acme', resolved(coins.settings), clockAt(log.endMs));
       await node.spawn().ready();
       const { mined, pending, dropped } = coins.payments;
@@ -206,14 +206,22 @@ describe.each(ARCHIVES)('the data in %s', (name) => {
       if (dropped !== undefined) expect(await statusOf(dropped)).toBe('dropped');
       await node.post('/mine', { blocks: 1 });
       expect(await statusOf(pending)).toBe('confirmed');
+      if (coins.walletFile !== undefined) {
+        const wallet = at(coins.walletFile);
+        await minichain('pay', wallet, 'shop', '2', '--fee', '0', '--mine', '--url', node.url);
+        expect(await minichain('balance', `${wallet}.pub`, '--json', '--url', node.url)).toMatch(
+          /"totalCents": ?500\b/,
+        );
+      }
     });
   }
 
   if (sparseChain !== undefined) {
     it('has a sparse chain of the lab', () => {
       const nodes = planCluster({ nodes: 2, configDir: 'config', dataDir: at('lab'), env: {} });
-      const [, chain] = new KeptChains(nodes, (warning) => expect.fail(warning)).read();
-      expect(chain).toMatchObject({ name: sparseChain, rules: { difficulty: 2, outbound: 1 } });
+      const kept = new KeptChains(nodes, (warning) => expect.fail(warning));
+      expect(kept.read()[1]).toMatchObject({ name: sparseChain, rules: { difficulty: 2, outbound: 1 } });
+      expect(kept.readLast()).toBe(lastChain);
     });
   }
 
