@@ -1,44 +1,49 @@
 import { globSync, readFileSync } from 'node:fs';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { runSummary } from './test/support/run-summary.js';
 import { IS_LONG } from './test/support/scale.js';
+import { chooseSeed } from './test/support/seeded-random.js';
 import { withReplacements } from './test/support/with-replacements.js';
 
 type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;
 
 const MINUTE_MS = 60_000;
 
-/** A test file belongs to the first suite that matches its path. test/README.md says which command runs which. */
-const SUITES = [
-  ['nightly-containers', /^test\/containers\/.*\.nightly\./],
-  ['nightly', /\.nightly\./],
-  ['fast', /\.fast\./],
-  ['slow-stress', /\.stress\.|^test\/attack\//],
-  ['slow', /\.slow\.|^test\/(fuzz|integration|safety|sim)\//],
-  ['containers-page', /^test\/containers\/page\//],
-  ['containers', /^test\/containers\//],
-  ['kubernetes', /^test\/kubernetes\//],
-  ['package', /^test\/package\//],
-  ['upgrade', /^test\/upgrade\//],
-  ['web-heavy', /^test\/web\/.*\.heavy\./],
-  ['web', /^test\/web\//],
-  ['fast', /./],
-] as const;
+process.env['TEST_SEED'] = String(chooseSeed());
 
-type Suite = (typeof SUITES)[number][0];
+/** These folders of `test` need more than Node.js, and are suites of their own. test/README.md explains the names. */
+const FOLDER_SUITES = ['containers', 'kubernetes', 'package', 'upgrade', 'web'] as const;
+
+type Suite = 'fast' | 'slow' | (typeof FOLDER_SUITES)[number];
 
 const FILES = globSync('{src,test}/**/*.spec.ts').map((path) => path.replaceAll('\\', '/'));
 
-function filesOf(suite: Suite): string[] {
-  return FILES.filter((path) => SUITES.find(([, pattern]) => pattern.test(path))?.[0] === suite);
+function suiteOf(path: string): Suite {
+  const isLonger = /\.(slow|full)\.spec\.ts$/.test(path);
+  const folder = FOLDER_SUITES.find((name) => path.startsWith(`test/${name}/`));
+  if (folder !== undefined && !isLonger) throw new Error(`rename ${path} to end in .slow.spec.ts or .full.spec.ts`);
+  return folder ?? (isLonger ? 'slow' : 'fast');
+}
+
+/** How a file uses the workers. */
+type Manner = 'alone' | 'isolated' | 'page' | 'shared';
+
+/** Files share a worker if they can, because loading the modules again takes longer than most tests. */
+function mannerOf(path: string): Manner {
+  const text = readFileSync(path, 'utf8');
+  if (/^\/\/ @alone\b/m.test(text)) return 'alone';
+  // The scripts of minichain.html add to the built-in objects.
+  if (text.includes('vi.mock(') || path.startsWith('test/lessons/')) return 'isolated';
+  return /^src\/(page|log\/page|playground\/(learn|\w+\/page))\//.test(path) ? 'page' : 'shared';
 }
 
 const LONGEST_FILES = [
-  /\.fast\./,
+  /integration\/cluster\.spec/,
   /sim\/(scenarios|proposer|backlog|coins|uneven|limits)|safety\/safety|members-guide/,
-  /finality\.stress/,
-  /containers\/members/,
-  /web\/(rules-lesson|wallets-lesson|learn|lab|money|interruptions|survivors)/,
+  /compat\/recordings|contract\/commands|lessons\/network|own-node\/stages/,
+  /containers\/(compose|members)/,
+  /web\/(learn|lab|money|interruptions|survivors)/,
 ];
 
 /** Starts the longest files first, so that they are not left running alone at the end. */
@@ -55,14 +60,12 @@ class LongestFirst extends BaseSequencer {
 
 /** Projects in the same group share their workers. The groups run sequentially. */
 const GROUPS = {
+  // Use more workers than cores, because many tests wait for child processes.
   fast: { maxWorkers: 3, sequence: { groupOrder: 1 } },
-  // Use more workers than cores, because most of the longer tests wait for child processes.
-  ordinary: { maxWorkers: 4, sequence: { groupOrder: 2 } },
-  // Attacks get only spare CPU time, so they reach full strength only on an otherwise idle machine.
-  stress: { maxWorkers: IS_LONG ? 1 : 3, sequence: { groupOrder: 3 } },
-  browsers: { maxWorkers: 3, sequence: { groupOrder: 4 } },
-  twoAtATime: { maxWorkers: 2, sequence: { groupOrder: 5 } },
-  alone: { maxWorkers: 1, sequence: { groupOrder: 6 } },
+  slow: { maxWorkers: 3, sequence: { groupOrder: 2 } },
+  // A browser or a Compose project, with its nodes, keeps a core busy.
+  twoAtATime: { maxWorkers: 2, sequence: { groupOrder: 3 } },
+  alone: { maxWorkers: 1, sequence: { groupOrder: 4 } },
 } satisfies Record<string, ProjectOptions>;
 
 const BUILD = 'test/support/build-for-tests.ts';
@@ -72,41 +75,40 @@ const SETUP_FILES = ['test/support/leak-warnings.ts', 'test/support/clean-up.ts'
  * Options for tests that need only Node.js. These tests have fixed seeds, and can use only the tools that they declare.
  */
 const SELF_CONTAINED = {
-  globalSetup: [BUILD, 'test/support/skip-summary.ts', 'test/support/hidden-tools.ts'],
-  setupFiles: [...SETUP_FILES, 'test/support/name-seeds.ts'],
+  globalSetup: [BUILD, 'test/support/hidden-tools.ts'],
+  setupFiles: [...SETUP_FILES, 'test/support/seed-fast-check.ts'],
+  isolate: false,
+  ...limits(IS_LONG ? 15 : 5),
 } satisfies ProjectOptions;
 
-const IN_CONTAINERS = { ...GROUPS.twoAtATime, globalSetup: 'test/containers/global-setup.ts' } satisfies ProjectOptions;
-/** Chromium drops its connections whenever another test's container adds or removes a network interface. */
-const WITH_BROWSER = { ...IN_CONTAINERS, ...GROUPS.alone } satisfies ProjectOptions;
-
-/** @param timeoutMinutes should be many times a test's duration on an idle machine, because CI machines are busy. */
-function project(suite: Suite, timeoutMinutes: number, options: ProjectOptions): TestProjectInlineConfiguration {
-  const timeouts = { testTimeout: timeoutMinutes * MINUTE_MS, hookTimeout: timeoutMinutes * MINUTE_MS };
-  const expect = { poll: { timeout: MINUTE_MS } };
-  return { test: { name: suite, include: filesOf(suite), setupFiles: SETUP_FILES, ...timeouts, expect, ...options } };
+/** @param minutes should be many times a test's duration on an idle machine, because CI machines are busy. */
+function limits(minutes: number): ProjectOptions {
+  const timeoutMs = minutes * MINUTE_MS;
+  return { testTimeout: timeoutMs, hookTimeout: timeoutMs, expect: { poll: { timeout: MINUTE_MS } } };
 }
 
-/** Files share a worker unless they mock a module, because loading the modules again takes longer than most tests. */
-function ordinary(suite: Suite, group: ProjectOptions): TestProjectInlineConfiguration[] {
-  return [false, true].map((isolate) =>
-    project(suite, IS_LONG ? 15 : 5, {
-      ...SELF_CONTAINED,
-      ...group,
-      name: `${suite}-${isolate ? 'isolated' : 'shared'}`,
-      include: filesOf(suite).filter((path) => readFileSync(path, 'utf8').includes('vi.mock(') === isolate),
-      isolate,
-    }),
-  );
+/** Returns one project for each manner among the suite's files. Its name is that of the suite, a hyphen and the manner. */
+function projects(suite: Suite, options: ProjectOptions): TestProjectInlineConfiguration[] {
+  const { setupFiles = SETUP_FILES } = options;
+  const changes: Record<Manner, ProjectOptions> = {
+    alone: GROUPS.alone,
+    isolated: { isolate: true },
+    page: { setupFiles: ['test/support/reload-modules.ts', setupFiles].flat() },
+    shared: {},
+  };
+  const files = FILES.filter((path) => suiteOf(path) === suite);
+  return [...Map.groupBy(files, mannerOf)].map(([manner, include]) => ({
+    test: { name: `${suite}-${manner}`, include, setupFiles, ...options, ...changes[manner] },
+  }));
 }
 
 /** Runs the fast tests of src/consensus a second time, with the replacements that a browser has for Node.js. */
 function consensusInBrowser(): TestProjectInlineConfiguration {
-  const options = {
+  const test = {
     ...SELF_CONTAINED,
-    ...GROUPS.ordinary,
+    ...GROUPS.slow,
     name: 'slow-replacements',
-    include: filesOf('fast').filter((path) => /^src\/(log\/)?consensus\//.test(path)),
+    include: FILES.filter((path) => suiteOf(path) === 'fast' && /^src\/(log\/)?consensus\//.test(path)),
     exclude: [
       // These tests compare the replacements with the originals.
       'src/consensus/browser/**',
@@ -115,16 +117,15 @@ function consensusInBrowser(): TestProjectInlineConfiguration {
       // bitcore-lib accepts only the Buffer of Node.js.
       '**/merkle-block.spec.ts',
     ],
-    setupFiles: [...SELF_CONTAINED.setupFiles, 'test/support/check-replacements.ts'],
-    isolate: false,
+    setupFiles: [SELF_CONTAINED.setupFiles, 'test/support/check-replacements.ts'].flat(),
   };
-  return { ...project('slow', IS_LONG ? 15 : 5, options), plugins: [withReplacements] };
+  return { test, plugins: [withReplacements] };
 }
 
 export default defineConfig({
+  plugins: [runSummary],
   test: {
     sequence: { sequencer: LongestFirst },
-    tags: [{ name: 'costly', description: 'A further case that takes long. `.ci/run` runs it only with `--full`.' }],
     // Keeps the compiled test files and sources for the next run.
     fsModuleCache: true,
     coverage: {
@@ -133,21 +134,19 @@ export default defineConfig({
       reporter: ['text-summary', 'html', 'json-summary'],
     },
     projects: [
-      ...ordinary('fast', GROUPS.fast),
-      ...ordinary('slow', GROUPS.ordinary),
+      ...projects('fast', { ...SELF_CONTAINED, ...GROUPS.fast }),
+      ...projects('slow', { ...SELF_CONTAINED, ...GROUPS.slow }),
       consensusInBrowser(),
-      project('slow-stress', 15, { ...SELF_CONTAINED, ...GROUPS.stress }),
-      project('upgrade', 15, { ...SELF_CONTAINED, ...GROUPS.alone }),
+      ...projects('upgrade', { ...SELF_CONTAINED, ...GROUPS.alone, ...limits(15) }),
+      ...projects('package', { ...GROUPS.twoAtATime, ...limits(15) }),
       // Loading Playwright again for each file would take seconds.
-      project('web', 8, { ...GROUPS.browsers, globalSetup: BUILD, isolate: false }),
-      // Twelve nodes use both cores, and would leave a browser beside them too little time.
-      project('web-heavy', 8, { ...GROUPS.alone, globalSetup: BUILD, isolate: false }),
-      project('package', 15, GROUPS.twoAtATime),
-      project('containers', 10, { ...IN_CONTAINERS, globalSetup: [BUILD, IN_CONTAINERS.globalSetup] }),
-      project('containers-page', 10, WITH_BROWSER),
-      project('nightly', 15, { ...GROUPS.alone, globalSetup: BUILD }),
-      project('nightly-containers', 10, WITH_BROWSER),
-      project('kubernetes', 10, GROUPS.alone),
+      ...projects('web', { ...GROUPS.twoAtATime, ...limits(8), globalSetup: BUILD, isolate: false }),
+      ...projects('containers', {
+        ...GROUPS.twoAtATime,
+        ...limits(10),
+        globalSetup: [BUILD, 'test/containers/global-setup.ts'],
+      }),
+      ...projects('kubernetes', { ...GROUPS.alone, ...limits(10) }),
     ],
   },
 });

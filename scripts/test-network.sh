@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Plays four scenarios with three real nodes as a user would: with the start scripts, the shipped configurations and
 # ports, curl and jq. Chains are in a temporary directory. The exit code is 0 if all pass. Runs with bash 3.2 and with
-# the tools of BSD, as macOS has them. With --short, plays only the first two.
+# the tools of BSD, as macOS has them.
 set -uo pipefail
 
 DEADLINE_SECONDS=60
@@ -18,7 +18,7 @@ refuse() {
   exit 2
 }
 
-[[ $# == 0 || $* == --short ]] || refuse 'the only option is --short'
+[[ $# == 0 ]] || refuse 'it takes no arguments'
 for tool in curl jq; do
   command -v "$tool" >/dev/null || refuse "$tool is missing: install it first (for example \`apt-get install $tool\`)"
 done
@@ -181,9 +181,7 @@ play() {
 
 play start 'Start: three nodes, in any order, connect to each other'
 play propagation 'Propagation: an entry posted to node-1 is in the same block on all three'
-if [[ $# == 0 ]]; then
-  play late_joiner 'Late joiner: node-3 starts later and has all 6 blocks'
-  play competition 'Competition: entries posted to all three at once are exactly once in one chain'
-fi
+play late_joiner 'Late joiner: node-3 starts later and has all 6 blocks'
+play competition 'Competition: entries posted to all three at once are exactly once in one chain'
 echo "$passed passed, $failed failed"
 [[ $failed == 0 ]]

@@ -2,15 +2,17 @@ name: CI
 on:
   push: { branches: [main] }
   pull_request:
+  schedule: [{ cron: '17 3 * * *' }]
+  workflow_dispatch:
 permissions: { contents: read }
 jobs:
   stage:
     strategy:
       fail-fast: false
       matrix:
-        stage: [checks, fast, slow, upgrade, package, containers, web]
+        stage: [checks, fast, slow, upgrade, package, containers, web, scripts]
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v7
         with: { fetch-depth: 0 }

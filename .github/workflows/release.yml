@@ -17,7 +17,6 @@ jobs:
         with: { node-version: 26 }
       - run: scripts/release.sh check "$GITHUB_REF_NAME"
       - run: sudo --preserve-env=PATH .ci/run --full
-      - run: sudo --preserve-env=PATH .ci/run nightly
       - run: npm ci
       - run: npm run test:long
       - run: npm run bench -- attacks

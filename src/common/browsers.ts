@@ -1,5 +1,5 @@
 /**
- * The oldest supported browsers. docs/page.md lists them, and test/web/old-browsers.nightly.spec.ts checks the
+ * The oldest supported browsers. docs/page.md lists them, and test/web/old-browsers.full.spec.ts checks the
  * pages against them.
  */
 export const BROWSERS = {

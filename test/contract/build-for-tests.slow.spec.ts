@@ -34,9 +34,9 @@ it.each([
 
 it.each([
   ['src/node/node.spec.ts', []],
-  ['test/sim/scenarios.spec.ts', []],
-  ['test/integration/cluster.fast.spec.ts', ['program']],
-  ['test/web/lab.spec.ts', ['page', 'phone', 'program']],
+  ['test/sim/scenarios.slow.spec.ts', []],
+  ['test/integration/cluster.spec.ts', ['program']],
+  ['test/web/lab.full.spec.ts', ['page', 'phone', 'program']],
 ])('%s needs the targets %j', (file, targets) => {
   expect(targetsOf([file])).toEqual(targets);
 });

@@ -66,15 +66,12 @@ describe('a release', () => {
   });
 
   it('runs every stage of .ci/run on GitHub', () => {
-    const { status, stderr } = spawnSync('.ci/run', ['unknown'], { encoding: 'utf8' });
+    const { status, stderr } = spawnSync('.ci/run', ['--full', 'unknown'], { encoding: 'utf8' });
     const { stage } = parse(readFileSync('.github/workflows/ci.yml', 'utf8')).jobs.stage.strategy.matrix;
-    expect([status, stderr.split('\n')[1]!.trim()]).toEqual([2, [...stage, 'nightly'].join(' ')]);
-    for (const name of ['nightly', 'release']) {
-      expect(readFileSync(`.github/workflows/${name}.yml`, 'utf8')).toContain('.ci/run nightly');
-    }
+    expect([status, stderr.split('\n')[1]!.trim()]).toEqual([2, stage.join(' ')]);
   });
 
-  it.each(['ci', 'release'])('includes the costly tests in the workflow %s', (name) => {
+  it.each(['ci', 'release'])('runs the full tier in the workflow %s', (name) => {
     expect(readFileSync(`.github/workflows/${name}.yml`, 'utf8')).toContain('.ci/run --full');
   });
 
@@ -137,7 +134,7 @@ describe('a release', () => {
     );
   });
 
-  it('cannot be created with `npm pack`, which fails and names the right command', { tags: 'costly' }, () => {
+  it('cannot be created with `npm pack`, which fails and names the right command', () => {
     const { status, stderr } = spawnSync('npm', ['pack'], { encoding: 'utf8' });
     expect(status).not.toBe(0);
     expect(stderr).toContain('run scripts/release.sh package instead');

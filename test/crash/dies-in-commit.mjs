@@ -1,4 +1,4 @@
-// Run by crash-commit.stress.spec.ts against the built node. Accepts blocks and kills its own process inside a commit, either
+// Run by crash-commit.full.spec.ts against the built node. Accepts blocks and kills its own process inside a commit, either
 // at the SQL statement that `trigger` names or after the last statement.
 import { readFileSync } from 'node:fs';
 import { enableCompileCache } from 'node:module';

@@ -46,7 +46,7 @@ export class FuzzFailure extends Error {
 
 /**
  * Time limit per input, with allowance for a busy machine and garbage collection. Quadratic code takes far longer at
- * the sizes in hard-inputs.spec.ts.
+ * the sizes in hard-inputs.slow.spec.ts.
  */
 const INPUT_LIMIT_MS = 10_000;
 const MAX_ATTEMPTS = 400;

@@ -24,7 +24,7 @@ const EDGES: readonly Buffer[] = [
 
 const MAX_CHANGES = 4;
 const MAX_COPIES = 40;
-/** Maximum size of a mutated input. hard-inputs.spec.ts covers larger inputs. */
+/** Maximum size of a mutated input. hard-inputs.slow.spec.ts covers larger inputs. */
 const MAX_BYTES = 64 * 1024;
 
 interface Material {

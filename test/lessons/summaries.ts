@@ -1,6 +1,6 @@
 // What the chapters must say at their end, wherever their nodes run.
 
-export const BROKEN_TEXT = /undefined|NaN|Infinity|\[object|[{}]|money\./;
+export const BROKEN_TEXT = /undefined|NaN|Infinity|\[object|[{}]|\b(learn|money|rules|net|light)\.[a-z]/;
 export const BROKEN_GERMAN = /undefined|NaN|Infinity|\[object|[{}]|\b(the|and)\b/;
 
 /** Each chapter in German, for a reader who always chooses the first answer. */

@@ -37,8 +37,9 @@ export function run(cwd: string, command: string, ...args: string[]): string {
   });
 }
 
-/** Packs the current build. @returns the path of the tarball. */
+/** Builds what has changed, and packs it. @returns the path of the tarball. */
 export function pack(destination: string): string {
+  run('.', process.execPath, 'scripts/build.mjs', 'all');
   const name = execFileSync('npm', ['pack', '--silent', '--ignore-scripts', '--pack-destination', destination]);
   return join(destination, name.toString().trim());
 }

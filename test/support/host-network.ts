@@ -1,7 +1,7 @@
 import { afterEach, beforeEach } from 'vitest';
 import { MemoryNetwork } from './memory-network.js';
 import { openHost, type HostOptions, type PeersHost } from './peers-host.js';
-import { SeededRandom, drawSeed } from './seeded-random.js';
+import { SeededRandom, chooseSeed } from './seeded-random.js';
 import { VirtualClock } from './virtual-clock.js';
 
 /** A memory network under a virtual clock, and the hosts that a test opens on it. */
@@ -18,7 +18,7 @@ export function onHostNetwork(begin: (network: HostNetwork) => void): void {
   let hosts: PeersHost[];
   beforeEach(() => {
     const clock = new VirtualClock();
-    const net = new MemoryNetwork(clock, new SeededRandom(drawSeed()));
+    const net = new MemoryNetwork(clock, new SeededRandom(chooseSeed()));
     const opened: PeersHost[] = (hosts = []);
     const open: HostNetwork['open'] = (name, options) => {
       const host = openHost(net, name, options);

@@ -70,7 +70,7 @@ type ToolName = keyof typeof TOOLS;
 export interface Need {
   readonly isMissing: boolean;
   /**
-   * A suffix for the suite's title that says why the suite is skipped, or an empty string. skip-summary.ts prints these
+   * A suffix for the suite's title that says why the suite is skipped, or an empty string. run-summary.ts prints these
    * reasons when the run ends.
    */
   readonly note: string;

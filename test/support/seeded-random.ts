@@ -2,27 +2,14 @@ import { randomInt } from 'node:crypto';
 import type { Random } from '../../src/node/base/common/random.js';
 import { scaled } from './scale.js';
 
-/** The seeds that the running test has drawn. If the test fails, name-seeds.ts adds them to the error messages. */
-export const drawnSeeds: number[] = [];
-
 const FIXED_SEED = 20_261_226;
 
 /**
  * Returns TEST_SEED if it is set. Otherwise returns a random seed in `npm run test:long`, and a fixed seed in all other
- * runs.
+ * runs. vitest.config.ts sets TEST_SEED, so all tests of a run have the same seed, which a failure prints.
  */
 export function chooseSeed(): number {
   return Number(process.env['TEST_SEED'] ?? scaled(FIXED_SEED, randomInt(2 ** 31)));
-}
-
-/**
- * Chooses a seed for the running test. If the test fails, its error message includes the command that reruns it with
- * this seed.
- */
-export function drawSeed(): number {
-  const seed = chooseSeed();
-  drawnSeeds.push(seed);
-  return seed;
 }
 
 /** Reproducible randomness (mulberry32); not for anything secret. */

@@ -13,7 +13,7 @@ import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
 import { DialectChannel } from './dialects.js';
 import { memberFolder, membershipOf, signedLogOf, writeMembers } from './members.js';
 import { GOOD_LINK, MemoryNetwork, type LinkConditions } from './memory-network.js';
-import { SeededRandom, drawSeed } from './seeded-random.js';
+import { SeededRandom, chooseSeed } from './seeded-random.js';
 import { signedEntry, testKey } from './signing.js';
 import { SimDatabaseDisk } from './sim-database-disk.js';
 import { SimDisk } from './sim-disk.js';
@@ -26,7 +26,7 @@ const ERROR_LEVEL = 50;
 const SHOWN_FAULTS = 3;
 
 export interface SimOptions {
-  /** Defaults to the result of `drawSeed()`. */
+  /** Defaults to the result of `chooseSeed()`. */
   readonly seed?: number;
   /** Keeps every log line of every node, for comparing runs. */
   readonly isRecording?: boolean;
@@ -99,7 +99,7 @@ export class SimNetwork {
 
   constructor({ seed, isRecording = false, hasCosts = false, settings = {} }: SimOptions = {}) {
     useLibsodium();
-    this.seed = seed ?? drawSeed();
+    this.seed = seed ?? chooseSeed();
     this.#isRecording = isRecording;
     this.#settings = settings;
     this.#stopCharging = hasCosts ? SimMachine.chargeSyncs() : undefined;

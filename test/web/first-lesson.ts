@@ -90,9 +90,6 @@ async function checkOnPhone(page: Page, number: number): Promise<void> {
 
 const areAllTrue = (values: boolean[]): boolean => values.length > 0 && values.every(Boolean);
 
-/** The chapters that every run plays. The nightly tests play the others. */
-export const SAMPLE_CHAPTERS: readonly number[] = [1, 2, 6, 9];
-
 /** Plays a chapter in German, and checks its layout on a phone and on a small screen, and its summary. */
 export async function checkChapter(
   browser: Browser,

@@ -227,7 +227,7 @@ describe('proof and verify', () => {
 describe('stamp', () => {
   const NAME = 'contract.pdf';
 
-  it('proves a file that was stamped long ago without fetching the headers since', { tags: 'costly' }, async () => {
+  it('proves a file that was stamped long ago without fetching the headers since', async () => {
     const path = file(NAME, 'the contract');
     expect(await run(['stamp', path, '--url', url, '--mine'])).toMatchObject({ code: 0 });
     const ots = `${path}.cli-proofs.ots`;

@@ -5,7 +5,7 @@ import { activeBlocks, accept } from '../../../test/support/chain-builders.js';
 import { earn, minePaying, outputsFor, paymentOf, walletOf } from '../../../test/support/coins.js';
 import { startRestApp } from '../../../test/support/rest-app.js';
 import { scaled } from '../../../test/support/scale.js';
-import { SeededRandom, drawSeed } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
 import { MinichainClient } from '../minichain-client.js';
 import { WalletWatch } from './wallet-watch.js';
@@ -30,7 +30,7 @@ function connect(group: readonly Node[]): void {
 }
 
 it("has a full node's balance after any splits, a heal and one more block", async () => {
-  const random = new SeededRandom(drawSeed());
+  const random = new SeededRandom(chooseSeed());
   const all = [await startNode(), await startNode(), await startNode()];
   const nodes = new Map(all.map(({ client }, at) => [`node-${at + 1}`, client]));
   const watches = await Promise.all(NAMES.map((name) => WalletWatch.open(keyOf(name), nodes)));

@@ -21,7 +21,7 @@ export function selfishShare({ alpha: a, gamma: g }: Omit<Odds, 'seed'>): number
 
 /**
  * Returns how far a miner's share of the chain in one race may deviate from the expected share by chance. The margin is
- * at least 3.5 standard deviations, as race.slow.spec.ts verifies.
+ * at least 3.5 standard deviations, as race.full.spec.ts verifies.
  */
 export const marginOf = (alpha: number): number => 0.006 / (1 - 2 * alpha) ** (2 / 3);
 

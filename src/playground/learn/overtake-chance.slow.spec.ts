@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SeededRandom, drawSeed } from '../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
 import { overtakeChance } from './overtake-chance.js';
 
 const RACES = 20_000;
@@ -18,7 +18,7 @@ function winsRace(random: SeededRandom, share: number, confirmations: number): b
 }
 
 it.each([0.1, 0.2, 0.3, 0.45, 0.7])('agrees with simulated races in which Eve has a share of %d', (share) => {
-  const random = new SeededRandom(drawSeed());
+  const random = new SeededRandom(chooseSeed());
   for (const confirmations of [1, 2, 6]) {
     const wins = Array.from({ length: RACES }, () => winsRace(random, share, confirmations)).filter(Boolean).length;
     const chance = overtakeChance(share, confirmations);

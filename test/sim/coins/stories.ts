@@ -1,4 +1,4 @@
-// Fixed situations in a network with coins. coins.spec.ts plays all of them, and mutants.mjs names some.
+// Fixed situations in a network with coins. coins.slow.spec.ts plays all of them, and mutants.mjs names some.
 import assert from 'node:assert/strict';
 import type { Hash } from '../../../src/consensus/codec.js';
 import type { Node } from '../../../src/node/node.js';

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { drawSeed } from '../../../../../test/support/seeded-random.js';
+import { chooseSeed } from '../../../../../test/support/seeded-random.js';
 import { createKernel, loadKernel, type Kernel, type KernelKind } from './kernel.js';
 
 /** Bitcoin's genesis header, whose nonce is 2083236893. */
@@ -56,7 +56,7 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
   const kernel = createKernel(loadKernel(kind));
 
   it('agrees with node:crypto on random jobs', () => {
-    const seed = drawSeed();
+    const seed = chooseSeed();
     const bytes = seededBytes(seed);
     for (let round = 0; round < 120; round++) {
       const header = bytes(80);
@@ -71,7 +71,7 @@ describe.each<KernelKind>(['simd', 'scalar', 'crypto'])('kernel %s', (kind) => {
   });
 
   it('accepts a target equal to the hash, but not one below it', () => {
-    const seed = drawSeed();
+    const seed = chooseSeed();
     const bytes = seededBytes(seed);
     for (let round = 0; round < 30; round++) {
       const header = bytes(80);

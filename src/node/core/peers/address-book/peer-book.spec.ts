@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../../test/support/chain-builders.js';
-import { SeededRandom, drawSeed } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
 import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
@@ -99,7 +99,7 @@ describe('PeerBook', () => {
     });
 
     it('jitters the back-off by up to 50% in either direction', async () => {
-      const seed = drawSeed();
+      const seed = chooseSeed();
       const seeded = new SeededRandom(seed);
       for (let round = 0; round < 200; round++) {
         random.next = () => seeded.next();

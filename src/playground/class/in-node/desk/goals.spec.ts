@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SeededRandom, drawSeed } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
 import { GoalBook, type DeskMode } from './goals.js';
 
 const MINERS = 30;
@@ -18,7 +18,7 @@ interface Miner {
  * Simulates thirty miners for an hour. The fastest is 16 times as fast as the slowest, and blocks are found at random.
  */
 function play(tricks: Miner['tricks'], mode: DeskMode = 'all'): readonly Miner[] {
-  const random = new SeededRandom(drawSeed());
+  const random = new SeededRandom(chooseSeed());
   const book = new GoalBook<Miner>(SPACING_SECONDS);
   book.mode = mode;
   const miners = Array.from({ length: MINERS }, (_, i): Miner => {
