@@ -186,6 +186,12 @@ describeWithEngine("Compose's service lab", () => {
     await lab.expectOnChain('minichain');
   });
 
+  it('becomes healthy although the nodes have their lab off', async () => {
+    const project = await ComposeProject.create('off');
+    await project.run('MINICHAIN_LAB_ENABLED=false docker compose up -d --wait node1 lab');
+    await expect(project.get('node1', '/lab')).rejects.toThrow('404');
+  });
+
   it('fails `up` if a node does not come back, and still starts afterwards', async () => {
     const lab = await Lab.up('wake', 'node1 node2 node3 lab');
     await lab.expectAllRunning();

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster.js';
 import { ClusterRefusal, chainChanging, classRunning } from '../cluster-refusal.js';
 import { KeptChains, type Chain } from './kept-chains.js';
 import type { PlannedNode } from '../plan/plan-cluster.js';
-import { whyNotUp } from '../processes/until-up.js';
+import { untilUpOrDown, whyNotUp } from '../processes/until-up.js';
 
 /**
  * A chain change stops all nodes, so it waits until the node that received the HTTP request reports that it has sent
@@ -144,7 +144,7 @@ export class ChainChange {
       if (found !== undefined) await this.#rollBack(change, before, nodeIds);
       return found;
     });
-    await (problem === undefined ? this.#arrive(change) : whyNotUp(this.#cluster, nodeIds));
+    await (problem === undefined ? this.#arrive(change) : untilUpOrDown(this.#cluster, nodeIds));
     this.#change = undefined;
     this.#hooks.changed();
     const kept = this.#keptFolders;

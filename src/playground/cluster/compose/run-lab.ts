@@ -16,7 +16,7 @@ import { refusalOf } from '../cluster-refusal.js';
 import { Cluster } from '../cluster.js';
 import { controlPathBeside, openControl } from '../control-socket.js';
 import { planNode, type PlannedNode } from '../plan/plan-cluster.js';
-import { reviveNode, whyNotUp } from '../processes/until-up.js';
+import { reviveNode, untilUpOrDown } from '../processes/until-up.js';
 import { HEARTBEAT_MS, TARGETS_FILE, type KeptNode } from './keeper-channel.js';
 import { Keepers } from './keepers.js';
 import { containerIdsOf, planContainers } from './plan-containers.js';
@@ -56,7 +56,7 @@ export async function runLab(terminal: Terminal): Promise<never> {
   await takeOver(cluster, keepers, addedData);
   const closeControl = await openControl(controlPathBeside(socket), cluster);
   cluster.print(`The lab controls ${keepers.present.join(', ')}`);
-  void whyNotUp(cluster, keepers.present).then(showReady);
+  void untilUpOrDown(cluster, keepers.present).then(showReady);
 
   await Promise.race([signal, noContainers]);
   closeControl();

@@ -44,6 +44,11 @@ export async function whyNotUp(cluster: Cluster, nodeIds: readonly string[]): Pr
   return problem;
 }
 
+/** Waits until each of the nodes responds, is paused or has ended. */
+export async function untilUpOrDown(cluster: Cluster, nodeIds: readonly string[]): Promise<void> {
+  await Promise.all(nodeIds.map((nodeId) => whyNotUp(cluster, [nodeId])));
+}
+
 async function isUp(cluster: Cluster, nodeId: string, timeoutMs = 5 * PROBE_MS): Promise<boolean> {
   const node = cluster.running.find(({ config }) => config.node.nodeId === nodeId);
   if (node === undefined) return false;
