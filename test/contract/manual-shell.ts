@@ -40,7 +40,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   [/submit --lines|private\.log/, 'test/integration/log-recipes.full.spec.ts runs these'],
   [/^curl -N/, 'never exits'],
   [/wallet watch \S+$/, 'never exits: src/cli/coins/watch-wallet.slow.spec.ts runs this'],
-  [/^\.\/minichain chain --follow$/, 'never exits: the mining race has its own test below'],
+  [/^\.\/minichain chain --follow$/, 'never exits: commands.full.spec.ts runs the mining race'],
 ];
 
 /** The hash that `minichain block` prints, and later the same hash on a line of its own, as the shell computes it. */
@@ -146,6 +146,7 @@ export class ManualShell {
   }
 }
 
+/** All nodes mine, because the manual must hold for the cluster that a reader gets. */
 export async function startLikeNpm(path: string, options: readonly string[]): Promise<ClusterProcess> {
   const fresh = await ClusterProcess.start(path, { options, difficulty: 4, mayGrow: true, miners: ALL_NODES });
   onTestFinished(async () => void (await fresh.stop()));

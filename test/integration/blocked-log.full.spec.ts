@@ -1,3 +1,4 @@
+// @alone: miners fill the log, and get only spare CPU time.
 // @build page phone
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, constants, existsSync, openSync, readFileSync, readSync, writeFileSync } from 'node:fs';

@@ -143,8 +143,8 @@ describe('the recorded messages', () => {
     expect(slow.receivedMs! - slow.sentMs!).toBeGreaterThan(250);
     const closedBefore = (await messages('--kind', 'closed')).length;
     await run('lab', 'cut', 'node-3');
-    const closed = (await messages('--kind', 'closed')).slice(closedBefore);
-    expect([closed[0]!.from, closed[0]!.to].toSorted()).toEqual(['node-1', 'node-3']);
+    const closed = await waitFor('the link is closed', async () => (await messages('--kind', 'closed'))[closedBefore]);
+    expect([closed.from, closed.to].toSorted()).toEqual(['node-1', 'node-3']);
   });
 
   it("show a late joiner's handshake and sync, and a stopped node's absence", async () => {
@@ -162,8 +162,10 @@ describe('the recorded messages', () => {
     await run('lab', 'cut', 'node-3');
     await run('lab', 'heal');
     await meshed();
-    const folded = await run('lab', 'messages');
-    expect(folded).toMatch(/goodbye: the lab has[^]*▸ node-\d connected to .*\(\d+ messages\)/);
+    const folded = await waitFor('the handshake is complete', async () => {
+      const text = await run('lab', 'messages');
+      return /goodbye: the lab has[^]*▸ node-\d connected to .*\(\d+ messages\)/.test(text) && text;
+    });
     expect(folded).not.toMatch(/proof that|no entry is waiting/);
     expect(await run('lab', 'messages', '--mermaid')).toMatch(/Note over n1,n3: node-\d connected to/);
     for (const options of [['--all'], ['--json'], ['--kind', 'hello,proof']]) {

@@ -24,7 +24,7 @@ console.log(verifyProof(await there.proof(entry.id)).entry.data);
 export function run(cwd: string, command: string, ...args: string[]): string {
   const env = Object.fromEntries(
     Object.entries(process.env).filter(
-      ([name]) => !/^(npm_(?!config_(registry|cafile))|NODE_OPTIONS|VITEST)/i.test(name),
+      ([name]) => !/^(npm_(?!config_(registry|cafile))|NODE_OPTIONS|NODE_ENV|VITEST)/i.test(name),
     ),
   );
   const path = `${join(process.execPath, '..')}:${process.env['PATH']}`;

@@ -227,6 +227,8 @@ export class ClusterProcess {
   async #agreeAtRest(): Promise<boolean> {
     const all = await Promise.all(ALL_NODES.map((n) => this.get<Status>(n, '/status')));
     if (all.some(({ peers, mining }) => peers.connected < 2 || mining.active)) return false;
+    // A node may wait a moment before it mines another node's entry.
+    if (all.some(({ mining }) => mining.auto) && all.some(({ mempool }) => mempool.transactions > 0)) return false;
     const count = (field: 'tip' | 'chainWork'): number => new Set(all.map((status) => status[field])).size;
     // Only a further block decides a tie.
     if (count('tip') > 1 && count('chainWork') === 1) await this.mine(1, 1);

@@ -1,6 +1,6 @@
 /**
- * Whether this is `npm run test:long`, which runs the attack, simulation and crash tests at full size, with new seeds
- * and one file at a time. The `attacks` benchmark also uses this form. Other runs are short, with fixed seeds.
+ * Whether this is `npm run test:long`, which runs the attack, simulation and crash tests at full size, with a new
+ * seed. The `attacks` benchmark also uses this form. Other runs are short, with fixed seeds.
  */
 export const IS_LONG = process.env['TEST_FORM'] === 'long';
 

@@ -181,7 +181,6 @@ describe('the top bar', () => {
     ['one row in a lesson on a phone', '?lang=de&learn=2', PHONE, 1],
   ])('has %s', async (_name, path, viewport, rows) => {
     const page = await open({ path, viewport });
-    // A lesson restarts the nodes, which must be over before the next test.
     if (path.includes('learn=')) await firstStep(page);
     await page.locator('.whose').waitFor({ state: 'attached' });
     const [bar] = await boxesOf(page.locator('.top-bar'));

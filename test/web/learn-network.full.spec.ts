@@ -1,3 +1,4 @@
+// @alone: twelve nodes use both cores.
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { MAX } from '../../src/client/lab/lab-limits.js';

@@ -1,4 +1,3 @@
-// @alone: twelve nodes use both cores.
 import type { Browser, Locator, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { RecordedMessage, RecordedMessages } from '../../src/client/answers.js';

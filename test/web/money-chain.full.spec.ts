@@ -80,7 +80,7 @@ describe('the lesson about money in a cluster', () => {
 
     await split();
     await pay(1, 'bob', 'shop', '7', '--wait');
-    await pay(3, 'bob', 'carol', '7', '--wait');
+    await pay(3, 'bob', 'carol', '7', '--mine');
     await winAt(1);
     await note.getByText('Not this time: bob → shop 7').waitFor();
 
@@ -88,7 +88,7 @@ describe('the lesson about money in a cluster', () => {
     await page.locator('.pay-form [name=to]').fill('shop');
     await page.getByRole('button', { name: 'Pay via node-1' }).click();
     await note.getByText('alice → shop 5 is confirmed only at node-1 and node-2').waitFor();
-    await pay(3, 'alice', 'bob', '5', '--wait');
+    await pay(3, 'alice', 'bob', '5', '--mine');
     expect(await note.locator('h2').innerText()).toBe('Challenge: cheat the shop');
     await winAt(3);
     await note.getByText('You cheated the shop out of 5').waitFor();

@@ -97,7 +97,7 @@ async function takeMap(): Promise<void> {
 }
 
 async function takeBlocks(): Promise<void> {
-  const cluster = await ClusterProcess.start(`${directory.path}/blocks`);
+  const cluster = await ClusterProcess.start(`${directory.path}/blocks`, { miners: [1, 2] });
   try {
     const { page } = await visit(browser, { url: cluster.url(1) });
     await saveFork(page, cluster);

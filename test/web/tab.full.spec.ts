@@ -8,10 +8,12 @@ import { transformSync } from 'rolldown/utils';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { BROWSERS } from '../../src/common/browsers.js';
 import { readLanguage } from '../../src/page/language/language-folder.js';
+import { FIRST_LESSON } from '../lessons/summaries.js';
 import { run } from '../support/cli-rig.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { waitFor } from '../support/wait.js';
 import { openBrowser, type Visit } from './browser.js';
+import { play } from './chapters.js';
 import { button } from './lab-controls.js';
 import { openLesson } from './lesson-menu.js';
 import { ageingScript, missingIn } from './old-browser.js';
@@ -66,6 +68,17 @@ it('minichain.html runs on a static host under a sub-path, and saves a proof tha
   expect(page.url().replace(/#.*/, '')).toBe(`${file}?learn=1`);
   expect(requested).toEqual([path]);
   expect(tab.takeFaults()).toEqual([]);
+});
+
+// test/lessons has stand-ins for the workers. The first chapter renews a lease in one, and the second mines in one.
+it('minichain.html plays two chapters with its real workers', async () => {
+  const tab = await Tab.open(browser, { locale: 'de', reducedMotion: 'reduce' });
+  onTestFinished(() => tab.close());
+  for (const [number, title, summary] of FIRST_LESSON.slice(0, 2)) {
+    await tab.openChapter(number, `${number} ${title}`);
+    expect(await play(tab.page)).toMatch(summary);
+  }
+  tab.checkNoFaults();
 });
 
 // The next test finds a missing feature only on the lines that it runs.
