@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { guestNumber } from '../../src/common/chain-words/guest-label.js';
 import type { ClassView } from '../../src/playground/class/in-node/class-schemas.js';
 import type { NetworkView } from '../../src/node/core/chain/rest/chain-schemas.js';
-import { ClusterProcess } from '../support/cluster-process.js';
+import { ALL_NODES, ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
 import { Phone } from '../support/phone.js';
 import { removableDirectory } from '../support/removable-directory.js';
@@ -18,7 +18,8 @@ beforeAll(async () => {
   directory = removableDirectory();
   data = join(directory.path, 'class');
   const options = ['--class-host', '127.0.0.1', '--class-port', String(await freePort()), '--data-dir', data];
-  cluster = await ClusterProcess.start(join(directory.path, 'config'), { options });
+  // Only nodes that would mine can be seen to leave that to a phone.
+  cluster = await ClusterProcess.start(join(directory.path, 'config'), { options, miners: ALL_NODES });
 });
 
 afterAll(async () => {

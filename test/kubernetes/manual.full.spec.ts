@@ -9,7 +9,10 @@ const WAIT_MS = 180_000;
 const CLIENT_SOURCE = readFileSync('test/kubernetes/client-pod.mjs', 'utf8');
 const FOUNDERS = ['minichain-0', 'minichain-1', 'minichain-2'];
 
-const cluster = new Namespace();
+let cluster: Namespace;
+beforeAll(() => {
+  cluster = new Namespace();
+});
 
 async function client<T>(...args: string[]): Promise<T> {
   const node = ['node', '--input-type=module', '--eval', CLIENT_SOURCE];
