@@ -35,9 +35,9 @@ describe('minichain peers', () => {
     await one.connectedTo(two);
     await waitFor('node-1 has the block', async () => (await one.get<{ height: number }>('/status')).height === 1);
     expect(await minichain(one, 'connect', 'node-2')).toBe('Already connected to node-2\n');
-    await expect(minichain(one, 'disconnect', 'node-3')).rejects.toMatchObject({
+    expect(await run(['peers', 'disconnect', 'node-3', '--url', one.url])).toMatchObject({
       code: 1,
-      stderr: expect.stringContaining('node "node-3" is unknown'),
+      err: expect.stringContaining('node "node-3" is unknown'),
     });
   });
 });
