@@ -27,7 +27,7 @@ describe('the chapters of the guided mode', () => {
   it('ask before they end an experiment, repair the network, and report what they repaired', async () => {
     await cluster.post(1, '/lab/partition', { groups: [['node-1'], ['node-2', 'node-3']] });
     await cluster.post(1, '/lab/nodes/node-3/kill');
-    await cluster.post(2, '/lab/mining', { mode: 'off' });
+    await cluster.post(1, '/lab/mining', { mode: 'off' });
     const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=1', reducedMotion: 'reduce' });
     const writes: string[] = [];
     page.on('request', (request) => void (request.method() === 'GET' || writes.push(request.url())));

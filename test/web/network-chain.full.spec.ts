@@ -39,7 +39,7 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
     readdirSync(directory.path, { recursive: true, encoding: 'utf8' }).filter((path) => /added-\d+$/.test(path));
   const ownTip = await cluster.mine(1, 2);
   await cluster.agree(ownTip, 1, 2, 3);
-  const { mining } = await cluster.lab(1);
+  const minings = await Promise.all([1, 2, 3].map(async (n) => (await cluster.lab(n)).mining));
 
   const page = await openLesson(cluster);
   await page.locator('.learn .task').waitFor({ timeout: SET_UP_MS });
@@ -69,7 +69,7 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   await page.getByText('All 3 nodes agree on block 2.').waitFor();
   for (const n of [1, 2, 3]) {
     const lab = await cluster.lab(n);
-    expect([lab.cluster!.nodes.length, lab.shape, lab.mining]).toEqual([3, undefined, mining]);
+    expect([lab.cluster!.nodes.length, lab.shape, lab.mining]).toEqual([3, undefined, minings[n - 1]]);
     expect((await cluster.get<Status>(n, '/status')).tip).toBe(ownTip);
   }
   const addedUrls = inLesson.cluster!.nodes.slice(3).map(({ url }) => url);

@@ -22,7 +22,7 @@ it('a cluster plays the lesson "Network" to its end, and returns from free play 
   });
   const ownTip = await cluster.mine(1, 2);
   await cluster.agree(ownTip, 1, 2, 3);
-  const { mining } = await cluster.lab(1);
+  const minings = await Promise.all([1, 2, 3].map(async (n) => (await cluster.lab(n)).mining));
   const { page } = await visit(browser, { url: cluster.url(1) }, { path: '?learn=network', reducedMotion: 'reduce' });
   page.setDefaultTimeout(SET_UP_MS);
   const press = (name: string | RegExp): Promise<void> => page.getByRole('button', { name }).click();
@@ -48,7 +48,7 @@ it('a cluster plays the lesson "Network" to its end, and returns from free play 
   await page.getByText('All 3 nodes agree on block 2.').waitFor();
   for (const n of [1, 2, 3]) {
     const lab = await cluster.lab(n);
-    expect([lab.cluster!.nodes.length, lab.mining]).toEqual([3, mining]);
+    expect([lab.cluster!.nodes.length, lab.mining]).toEqual([3, minings[n - 1]]);
     expect((await cluster.get<Status>(n, '/status')).tip).toBe(ownTip);
   }
 }, 900_000);

@@ -22,7 +22,7 @@ let cluster: ClusterProcess;
 let forward: Forward;
 
 beforeAll(async () => {
-  [browser, cluster] = await Promise.all([openBrowserForNginx(), ClusterProcess.startTemporary({ miners: [2] })]);
+  [browser, cluster] = await Promise.all([openBrowserForNginx(), ClusterProcess.startTemporary({ miners: [3] })]);
   forward = await forwardTo(cluster.url(1));
 });
 settleAfterEach(() => cluster);
@@ -66,7 +66,7 @@ describe('the page through a forwarded port', () => {
   it('does not offer to kill the only node that it can reach, because it could not start that node again', async () => {
     const { page } = await visitForTest(browser, forward.url);
     await selectNode(page, 2);
-    await button(page, 'Pause mining: node-2').waitFor();
+    await button(page, 'Resume mining: node-2').waitFor();
     await button(page, 'Kill node-2').waitFor();
     await selectNode(page, 1);
     expect(await button(page, 'Kill node-1').count()).toBe(0);

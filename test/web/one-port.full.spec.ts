@@ -22,7 +22,7 @@ let forward: Forward;
 beforeAll(async () => {
   [browser, cluster] = await Promise.all([
     openBrowserForNginx(),
-    ClusterProcess.start(directory.path, { settings: `[http]\nallowed_hosts = ["${HOST}"]` }),
+    ClusterProcess.start(directory.path, { miners: [3], settings: `[http]\nallowed_hosts = ["${HOST}"]` }),
   ]);
   forward = await forwardTo(cluster.url(1));
 });
