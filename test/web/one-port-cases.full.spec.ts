@@ -22,7 +22,7 @@ let cluster: ClusterProcess;
 let forward: Forward;
 
 beforeAll(async () => {
-  [browser, cluster] = await Promise.all([openBrowserForNginx(), ClusterProcess.startTemporary({ miners: [3] })]);
+  [browser, cluster] = await Promise.all([openBrowserForNginx(), ClusterProcess.startTemporary({ miners: [1, 3] })]);
   forward = await forwardTo(cluster.url(1));
 });
 settleAfterEach(() => cluster);
