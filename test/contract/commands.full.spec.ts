@@ -4,7 +4,10 @@ import { shellQuote } from '../../src/common/text/shell-quote.js';
 import { startChild } from '../support/child.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { fencesOf } from '../support/manual.js';
-import { ManualShell, need, onCluster, scripts, startLikeNpm } from './manual-shell.js';
+import { needOf } from '../support/programs.js';
+import { ManualShell, onCluster, scripts, SHELL_TOOLS, startLikeNpm } from './manual-shell.js';
+
+const need = needOf(...SHELL_TOOLS);
 
 describe.skipIf(need.isMissing)(`the commands in the manual${need.note}`, () => {
   const shell = new ManualShell();

@@ -6,7 +6,6 @@ import { checkExample } from '../support/check-example.js';
 import { ALL_NODES, ClusterProcess } from '../support/cluster-process.js';
 import { MINICHAIN } from '../support/launcher.js';
 import { examplesOf, type Example } from '../support/manual.js';
-import { needOf } from '../support/programs.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { makeKey } from '../support/ssh.js';
 
@@ -76,7 +75,8 @@ function checkFeeTable(page: string, printed: string): void {
   expect(new Set(measured), printed).toEqual(new Set(table));
 }
 
-export const need = needOf('bash', 'curl', 'jq', 'ssh-keygen', 'openssl');
+export const SHELL_TOOLS = ['bash', 'curl', 'jq', 'ssh-keygen', 'openssl'] as const;
+
 const pages = globSync(['*.md', 'docs/**/*.md', 'examples/*.md']).sort();
 /** One script per page, made of the code blocks that can run against a cluster. */
 export const scripts = pages

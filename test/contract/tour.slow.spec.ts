@@ -1,5 +1,8 @@
 import { describe, it } from 'vitest';
-import { ManualShell, need, scripts } from './manual-shell.js';
+import { needOf } from '../support/programs.js';
+import { ManualShell, scripts, SHELL_TOOLS } from './manual-shell.js';
+
+const need = needOf(...SHELL_TOOLS);
 
 describe.skipIf(need.isMissing)(`the README's tour${need.note}`, () => {
   const shell = new ManualShell();
