@@ -1,5 +1,3 @@
-import { ignoringErrors } from '../common/ignoring-errors.js';
-
 const LAST_DECIMAL_DIGIT = '9'.charCodeAt(0);
 
 /** @param hex an even number of hex digits. */
@@ -18,11 +16,6 @@ function digitAt(hex: string, at: number): number {
 
 export function hexOf(bytes: Uint8Array): string {
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
-/** Decodes base64, ignoring white space. Returns undefined if the text is not base64. */
-export function bytesOfBase64(text: string): Uint8Array | undefined {
-  return ignoringErrors(() => Uint8Array.from(atob(text), (char) => char.charCodeAt(0)));
 }
 
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {

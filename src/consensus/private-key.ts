@@ -1,14 +1,14 @@
 import { publicKeyOf, signerOf } from './ed25519.js';
+import { publicKeyLine } from './ssh-signature.js';
 
 /** The contents of a key file, as far as they can be read without a passphrase. */
-type KeyFile =
-  | { readonly kind: 'private'; readonly key: Ed25519Key }
-  /**
-   * Signing with such a file needs ssh-keygen. For an encrypted key, it prompts for the passphrase. For a public key,
-   * it asks the SSH agent to sign.
-   */
-  | { readonly kind: 'encrypted' | 'public' }
-  | { readonly kind: 'unusable'; readonly reason: string };
+export type KeyFile =
+  | { readonly kind: 'private'; readonly publicKey: Uint8Array; readonly key: Ed25519Key }
+  /** Signing needs ssh-keygen, which prompts for the passphrase. Only OpenSSH's format shows the public key. */
+  | { readonly kind: 'encrypted'; readonly publicKey?: Uint8Array }
+  /** Signing needs ssh-keygen, which asks the SSH agent. */
+  | { readonly kind: 'public'; readonly publicKey: Uint8Array }
+  | { readonly kind: 'unusable'; readonly publicKey?: undefined; readonly reason: string };
 
 /** An Ed25519 key pair. Both fields have 32 bytes. */
 export interface Ed25519Key {
@@ -25,34 +25,52 @@ export interface OwnKey {
 }
 
 const KEY_TYPE = 'ssh-ed25519';
+const KEY_BYTES = 32;
 const MAGIC = 'openssh-key-v1\0';
-const ARMOUR =
-  /^-----BEGIN (OPENSSH |ENCRYPTED )?PRIVATE KEY-----\s([A-Za-z0-9+/=\s]+)-----END (?:OPENSSH |ENCRYPTED )?PRIVATE KEY-----\s*$/;
+const PEM = /-----BEGIN ([A-Z\d ]{0,30})(PRIVATE|PUBLIC) KEY-----([^-]*)(-----END)?/g;
+/** The line of a .pub file. All key blobs begin with three zero bytes. */
+const KEY_LINE = /(?<![\w-])((?:ssh|ecdsa|sk)-[\w@.-]{1,64})\s+(AAAA[A-Za-z\d+/=]*)/g;
+/** RFC 4716, as PuTTYgen saves a public key. The blob is on the last lines, after any headers. */
+const SSH2_PUBLIC_KEY = /^(AAAA[A-Za-z\d+/=\s]{0,4096})---- END SSH2 PUBLIC KEY ----/gm;
+const PUTTY_KEY = /PuTTY-User-Key-File/g;
+/** SubjectPublicKeyInfo of RFC 8410: algorithm, key. */
+const SPKI = /^302a300506032b6570032100(.{64})$/;
 /** PrivateKeyInfo and OneAsymmetricKey of RFC 8410 and 5958: version, algorithm, seed. */
 const PKCS8 = /^30..02010[01]300506032b657004220420(.{64})/;
 /** Names of unsupported PKCS #8 algorithms, keyed by their object identifiers in hex. */
 const ALGORITHMS = { '2a864886f70d0101': 'RSA', '2a8648ce3d0201': 'ECDSA', '2b656e': 'X25519', '2b6571': 'Ed448' };
 const MAX_SHOWN_CHARS = 80;
-const ONLY_ED25519 = 'only Ed25519 keys can sign entries; make one with `ssh-keygen -t ed25519`';
+const ONLY_ED25519 = 'only Ed25519 keys can sign; make one with `ssh-keygen -t ed25519`';
 
-/** Parses an OpenSSH key file (PROTOCOL.key), its .pub file, or a PEM private key (PKCS #8). */
-export function readKeyFile(contents: string): KeyFile {
-  const text = contents.trimStart();
-  const [, form, base64] = ARMOUR.exec(text) ?? [];
-  if (base64 !== undefined) {
-    if (form === 'ENCRYPTED ') return { kind: 'encrypted' };
-    const blob = Buffer.from(base64.replaceAll(/\s/g, ''), 'base64');
-    return form === undefined ? readPkcs8(blob.toString('hex')) : readOpenSsh(blob);
+/** Returns the only key in a text, whatever surrounds it. If there is none or several, the result is unusable. */
+export function readKeyFile(text: string): KeyFile {
+  const keys = findKeys(text);
+  const [first = unusable('it contains no key: it is not an OpenSSH key file')] = keys;
+  if (keys.length <= 1 || keys.every(({ kind }) => kind === 'unusable')) return first;
+  return unusable(`it contains ${keys.length} different keys: put the one that you mean into a file of its own`);
+}
+
+/**
+ * Finds OpenSSH's keys (PROTOCOL.key and .pub lines), PEM keys and PuTTY's. A secret key and its public key count once.
+ * Bare hex digits are no key, because a hash or a secret looks the same.
+ */
+export function findKeys(text: string): KeyFile[] {
+  const pems = Array.from(text.matchAll(PEM), readPem);
+  const found = [
+    ...pems.filter(({ kind }) => kind !== 'public'),
+    ...pems.filter(({ kind }) => kind === 'public'),
+    ...Array.from(text.matchAll(KEY_LINE), ([, type = '', base64 = '']) => readPublicKey(type, base64)),
+    ...Array.from(text.matchAll(SSH2_PUBLIC_KEY), ([, lines = '']) => readSsh2PublicKey(lines)),
+    ...Array.from(text.matchAll(PUTTY_KEY), () =>
+      unusable('it is a PuTTY key file: export it from PuTTYgen as an OpenSSH key'),
+    ),
+  ];
+  const distinct = new Map<unknown, KeyFile>();
+  for (const file of found) {
+    const identity = file.publicKey === undefined ? file : latin1(file.publicKey);
+    if (!distinct.has(identity)) distinct.set(identity, file);
   }
-  const [type = ''] = text.split(/\s/);
-  if (type === KEY_TYPE) return { kind: 'public' };
-  if (/^(ssh|ecdsa|sk)-[\x21-\x7e]+$/.test(type)) return unusable(wrongType(type));
-  const pem = /^-----BEGIN (RSA|EC|DSA) PRIVATE KEY-----/.exec(text)?.[1];
-  if (pem !== undefined) return unusable(wrongType(pem === 'EC' ? 'ECDSA' : pem));
-  if (text.startsWith('PuTTY-')) {
-    return unusable('it is a PuTTY key file: export it from PuTTYgen as an OpenSSH key');
-  }
-  return unusable('it is not an OpenSSH key file');
+  return [...distinct.values()];
 }
 
 /**
@@ -70,11 +88,35 @@ export function readOwnKey(text: string, suggestedName: string = 'witness_key'):
   return `it has a passphrase, which cannot be typed here: create a dedicated key with \`ssh-keygen -t ed25519 -N "" -f ${suggestedName}\``;
 }
 
-function readPkcs8(der: string): KeyFile {
-  const seed = PKCS8.exec(der)?.[1];
-  if (seed !== undefined) return keyOf(Buffer.from(seed, 'hex'));
+function readPem([, label = '', side, body = '', end]: RegExpExecArray): KeyFile {
+  const form = label.trim();
+  if (!['', 'OPENSSH', 'ENCRYPTED'].includes(form)) return unusable(wrongType(form === 'EC' ? 'ECDSA' : form));
+  if (end === undefined) return unusable('it is corrupt');
+  if (form === 'ENCRYPTED') return { kind: 'encrypted' };
+  // A mail program may have indented or quoted the lines.
+  const blob = Buffer.from(body.replaceAll(/[\s>]/g, ''), 'base64');
+  if (form === 'OPENSSH') return readOpenSsh(blob);
+  const der = blob.toString('hex');
+  const hex = (side === 'PRIVATE' ? PKCS8 : SPKI).exec(der)?.[1];
+  if (hex !== undefined) {
+    const bytes = Buffer.from(hex, 'hex');
+    return side === 'PRIVATE' ? keyOf(bytes) : { kind: 'public', publicKey: bytes };
+  }
   const other = Object.entries(ALGORITHMS).find(([identifier]) => der.slice(0, 80).includes(identifier));
   return unusable(other === undefined ? 'it is corrupt' : wrongType(other[1]));
+}
+
+function readPublicKey(type: string, base64: string): KeyFile {
+  if (type !== KEY_TYPE) return unusable(wrongType(type));
+  const publicKey = Buffer.from(base64, 'base64').subarray(-KEY_BYTES);
+  const isWhole = publicKey.length === KEY_BYTES && publicKeyLine(publicKey) === `${type} ${base64}`;
+  return isWhole ? { kind: 'public', publicKey } : unusable('it has a corrupt key: copy it again');
+}
+
+function readSsh2PublicKey(lines: string): KeyFile {
+  const base64 = lines.replaceAll(/\s/g, '');
+  const [type = KEY_TYPE] = /(ssh|ecdsa|sk)-[\w@.-]+/.exec(latin1(Buffer.from(base64, 'base64'))) ?? [];
+  return readPublicKey(type, base64);
 }
 
 function readOpenSsh(blob: Uint8Array): KeyFile {
@@ -85,16 +127,21 @@ function readOpenSsh(blob: Uint8Array): KeyFile {
     file.next();
     file.next();
     file.skip(4);
-    const type = new Strings(file.next()).text();
+    const shown = new Strings(file.next());
+    const type = shown.text();
     if (type !== KEY_TYPE) return unusable(wrongType(type));
     const secret = file.next();
-    if (cipher !== 'none') return { kind: 'encrypted' };
+    if (cipher !== 'none') {
+      const publicKey = shown.next();
+      if (publicKey.length !== KEY_BYTES) throw new RangeError('no key');
+      return { kind: 'encrypted', publicKey };
+    }
     const fields = new Strings(secret.subarray(8));
     fields.next();
     const publicKey = fields.next();
     // This field contains the seed followed by a second copy of the public key.
-    const read = keyOf(fields.next().slice(0, 32));
-    if (Buffer.compare(read.key.publicKey, publicKey) !== 0) throw new RangeError('two keys');
+    const read = keyOf(fields.next().slice(0, KEY_BYTES));
+    if (Buffer.compare(read.publicKey, publicKey) !== 0) throw new RangeError('two keys');
     return read;
   } catch {
     return unusable('it is corrupt');
@@ -102,7 +149,8 @@ function readOpenSsh(blob: Uint8Array): KeyFile {
 }
 
 function keyOf(seed: Uint8Array): Extract<KeyFile, { kind: 'private' }> {
-  return { kind: 'private', key: { publicKey: publicKeyOf(seed), seed } };
+  const publicKey = publicKeyOf(seed);
+  return { kind: 'private', publicKey, key: { publicKey, seed } };
 }
 
 function unusable(reason: string): KeyFile {

@@ -144,7 +144,7 @@ function nameOfKey(type: string): string {
   return `it was made with ${name} ("${sanitised(type)}")`;
 }
 
-function keyBlob(publicKey: Uint8Array): Buffer {
+export function keyBlob(publicKey: Uint8Array): Buffer {
   return Buffer.concat([string(KEY_TYPE), string(publicKey)]);
 }
 

@@ -87,7 +87,7 @@ describe('pay', () => {
       ['alice SHA256:uNiVztksCsDhcc0u9e8BujQXVUpKZIDTMczCvj3tD2s', 'a fingerprint does not contain the key'],
       [`alice ${ALICE.slice(1)}`, 'a key is 64 hex digits'],
       [`alice ${'0'.repeat(64)}`, 'nobody could spend'],
-      [`alice ${directory}/name.pub`, 'contains no public key'],
+      [`alice ${directory}/name.pub`, 'contains no key'],
       [`alice ${directory}/missing.pub`, 'missing.pub'],
       [`${directory}/missing bob`, 'missing'],
       [`${ALICE} bob`, 'a public key cannot pay'],
@@ -146,6 +146,7 @@ describe('pay', () => {
       'GET /status': () => ({ body: STATUS }),
       'GET /peers': () => ({ body: { peers: [] } }),
       'GET /wallets/:id?limit=1000': () => ({ body: wallet }),
+      'GET /wallets/:id/activity': () => ({ body: { items: [], next: null } }),
       'POST /payments': (body) => {
         bodies.push(body);
         return { status: 503, body: { code: 'mempool-full', detail: 'the mempool is full' } };
@@ -176,7 +177,7 @@ describe.skipIf(keygen.isMissing)(`one's own OpenSSH key${keygen.note}`, () => {
       err: 'bob is a practice wallet: anybody can spend from it.\n',
     });
     expect((await cli('balance bob')).out).toMatch(/^bob +5 +0 +0 +5 +0$/m);
-    expect((await cli(`pay bob ${key} 1`)).err).toContain('of a key pair, name the .pub file');
+    expect(await cli(`pay bob ${key} 1`)).toMatchObject({ code: EXIT.ok, out: expect.stringContaining('bob → ') });
   });
 });
 

@@ -1,13 +1,9 @@
 // Keeps `pay` and `mine --to` from making a mistake that they can recognise.
-import { readdir } from 'node:fs/promises';
 import { doubtAboutRecipient, practiceWallets, type NamedWallet } from '../../client/payments/mistakes.js';
 import type { NodeClient } from '../kit/ask/node-client.js';
-import { CliError, EXIT } from '../kit/exit.js';
-import { isFile } from '../kit/files/files.js';
-import { printable, wrapped } from '../kit/output/format.js';
-import { ask, isInteractive } from '../kit/output/prompt.js';
-import { widthOf, type Terminal } from '../kit/output/terminal.js';
+import { printable } from '../kit/output/format.js';
 import type { CoinNetwork } from '../kit/wallets/coin-network.js';
+import { publicFilesInFolder } from '../kit/wallets/key-files.js';
 import { doubtAboutKeyFile, findWallet, type TypedWallet } from '../kit/wallets/wallet-argument.js';
 
 const RECENT_BLOCKS = 50;
@@ -28,29 +24,9 @@ export async function findDoubt(
   return doubtAboutRecipient(recipient, [...named, ...(await walletsOnChain(client, payer))]);
 }
 
-/**
- * Asks at a terminal whether to go on in spite of the doubts.
- * @param verb what the command would do.
- * @throws CliError unless there are no doubts, or the user agrees.
- */
-export async function confirmDoubts(
-  doubts: readonly string[],
-  verb: 'Pay' | 'Mine',
-  terminal: Terminal,
-): Promise<void> {
-  if (doubts.length === 0) return;
-  if (!isInteractive(terminal)) {
-    throw new CliError([...doubts, 'If you mean it, run this command again with --yes.'].join('\n'), EXIT.failed);
-  }
-  for (const doubt of doubts) terminal.stderr.write(wrapped(`minichain: ${doubt}`, widthOf(terminal.stderr)));
-  const answer = await ask(terminal, `${verb} anyway? [y/N] `);
-  if (!/^y(es)?$/i.test(answer)) throw new CliError('you did not confirm', EXIT.failed);
-}
-
 async function walletsInFolder(network: CoinNetwork): Promise<NamedWallet[]> {
-  const names = await readdir('.').catch((): string[] => []);
   const wallets: NamedWallet[] = [];
-  for (const name of names.filter((one) => one.endsWith('.pub') && isFile(one))) {
+  for (const name of publicFilesInFolder()) {
     const wallet = await findWallet(name, network);
     if (wallet !== undefined) wallets.push(wallet);
   }

@@ -1,6 +1,19 @@
-import { readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync, mkdirSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import {
+  chmodSync,
+  copyFileSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+  mkdirSync,
+} from 'node:fs';
 import { beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import { run } from '../../../test/support/cli-rig.js';
+import { needOf } from '../../../test/support/programs.js';
 import { startRestApp } from '../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import { isolateWalletTurns } from '../../../test/support/wallet-turns.js';
@@ -16,11 +29,15 @@ beforeEach(() => {
   return () => process.chdir(before);
 });
 
-it('makes a wallet that earns and pays without ssh-keygen, and is not confused with its bare name', async () => {
-  const app = await startRestApp({ MINICHAIN_COINS_ENABLED: 'true' });
+async function startCli(settings = {}): Promise<(line: string) => ReturnType<typeof run>> {
+  const app = await startRestApp({ MINICHAIN_COINS_ENABLED: 'true', ...settings });
   onTestFinished(() => app.close());
   const env = { MINICHAIN_URL: `http://127.0.0.1:${app.port}`, PATH: '' };
-  const cli = (line: string): ReturnType<typeof run> => run(line.split(' '), { env });
+  return (line) => run(line.split(' '), { env });
+}
+
+it('makes a wallet that earns and pays without ssh-keygen, and is not confused with its bare name', async () => {
+  const cli = await startCli();
   const { key } = JSON.parse((await cli('wallet new ada --json')).out) as { key: string };
   expect(statSync('ada').mode & 0o777).toBe(0o600);
   expect((await cli('mine 3 --to ada.pub')).code).toBe(EXIT.ok);
@@ -72,4 +89,57 @@ it('removes only its own secret if another program takes the second name', async
   });
   expect((await run(['wallet', 'new', 'ada'])).code).toBe(EXIT.failed);
   expect([readdirSync('.'), readFileSync('ada.pub', 'utf8')]).toEqual([['ada.pub'], 'theirs']);
+});
+
+it('takes any file with a key as a wallet, and doubts its name without the endings', async () => {
+  const cli = await startCli({ MINICHAIN_NODE_NODE_ID: 'pi.local' });
+  const { key } = JSON.parse((await cli('wallet new ada.key --json')).out) as { key: string };
+  renameSync('ada.key.pub', 'ada.pub.txt');
+  for (const file of ['ada.key', 'ada.pub.txt']) expect((await cli(`mine 2 --to ${file}`)).code).toBe(EXIT.ok);
+  expect(JSON.parse((await cli(`balance ${key} --json`)).out)).toMatchObject({ wallets: [{ totalCents: 20_000 }] });
+  expect((await cli('mine --to ada')).err).toContain('not your key file: write ada.pub.txt');
+  expect((await cli('pay ada bob 1')).err).toContain('not your key file: write ./ada.key');
+
+  writeFileSync('bob.txt', key);
+  expect((await cli('mine --to bob')).code).toBe(EXIT.ok);
+  expect((await cli('mine --to bob.txt')).err).toContain('contains no key');
+  mkdirSync('pi.local');
+  expect((await cli('balance pi.local')).code).toBe(EXIT.ok);
+  rmSync('pi.local', { recursive: true });
+  writeFileSync('pi.local', 'a log');
+  expect((await cli('balance pi.local')).code).toBe(EXIT.ok);
+});
+
+it('doubts a pair whose files have different keys', async () => {
+  const cli = await startCli();
+  for (const line of ['wallet new ada', 'wallet new backup', 'mine 4 --to ./backup']) await cli(line);
+  copyFileSync('backup', 'ada');
+  const err = expect.stringMatching(/ada.pub and (.\/)?ada have different keys/);
+  for (const line of ['mine --to ada.pub', 'mine --to ./ada', 'pay ./ada bob 1']) {
+    expect(await cli(line), line).toEqual({ code: EXIT.failed, out: '', err });
+  }
+  expect(await cli('balance ada.pub')).toMatchObject({ code: EXIT.ok, err });
+});
+
+it.skipIf(process.platform === 'win32')('leaves no key in a folder that cannot keep it private', async () => {
+  vi.mocked(writeNewFile).mockImplementationOnce(async (path, ...rest) => {
+    await writeNewFile(path, ...rest);
+    chmodSync(path, 0o777);
+  });
+  expect(await run(['wallet', 'new', 'ada'])).toEqual({
+    code: EXIT.failed,
+    out: '',
+    err: expect.stringContaining('WSL'),
+  });
+  expect(readdirSync('.')).toEqual([]);
+});
+
+const git = needOf('git');
+it.skipIf(git.isMissing)(`warns only if git would take the secret key${git.note}`, async () => {
+  const warns = async (file: string): Promise<boolean> =>
+    (await run(['wallet', 'new', file], { env: { PATH: process.env['PATH']! } })).err.includes('git add');
+  expect(await warns('outside')).toBe(false);
+  execFileSync('git', ['init', '--quiet', 'clone']);
+  writeFileSync('clone/.gitignore', '/ada\n');
+  expect([await warns('clone/ada'), await warns('clone/grace')]).toEqual([false, true]);
 });

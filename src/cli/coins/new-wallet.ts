@@ -1,6 +1,8 @@
+import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
-import { isAbsolute } from 'node:path';
+import { basename, dirname, isAbsolute } from 'node:path';
 import { newKeyFiles } from '../../client/payments/key-files.js';
+import { whyOpenToOthers } from '../../common/files/private-file.js';
 import { shellWord } from '../../common/text/shell-quote.js';
 import { CliError, EXIT } from '../kit/exit.js';
 import { isFile } from '../kit/files/files.js';
@@ -33,6 +35,9 @@ export async function newWallet(
   terminal.stdout.write(
     json ? `${JSON.stringify({ key, secretFile, publicFile })}\n` : instructions(secretFile, publicFile, terminal),
   );
+  if (!wouldGitTake(secretFile, terminal)) return;
+  const warning = `minichain: warning: \`git add\` would take the secret key: list ${printable(basename(secretFile))} in .gitignore, or move it out of the repository`;
+  terminal.stderr.write(wrapped(warning, widthOf(terminal.stderr)));
 }
 
 function checkName(file: string): void {
@@ -46,11 +51,27 @@ async function writeAllOrNone(files: readonly NewFile[]): Promise<void> {
   for (const { path } of files) await checkNewFile(path);
   try {
     for (const { path, text, mode } of files) await writeNewFile(path, (append) => append(Buffer.from(text)), mode);
+    for (const { path, mode } of files) if (mode !== undefined) checkPrivate(path);
   } catch (error) {
     // Another program may have taken a name meanwhile. The key is random, so the content shows whose file it is.
     for (const { path, text } of files) if (isFile(path) && readFileSync(path, 'latin1') === text) rmSync(path);
     throw error;
   }
+}
+
+function checkPrivate(path: string): void {
+  if (whyOpenToOthers(path) === undefined) return;
+  throw new CliError(
+    'this folder lets others read every file, like a Windows drive under WSL,\n' +
+      'so `pay` would refuse the key. Make it elsewhere, such as in your home folder.',
+    EXIT.failed,
+  );
+}
+
+/** git exits with 1 for a file that it does not ignore, and with 128 outside a repository. */
+function wouldGitTake(path: string, { env }: Terminal): boolean {
+  const args = ['check-ignore', '--quiet', '--no-index', '--', `./${basename(path)}`];
+  return spawnSync('git', args, { cwd: dirname(path), env, stdio: 'ignore' }).status === 1;
 }
 
 function instructions(secretFile: string, publicFile: string, { env, stdout }: Terminal): string {

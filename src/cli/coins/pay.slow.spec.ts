@@ -260,6 +260,25 @@ describe('a probable mistake', () => {
     }
   });
 
+  it('is a pending payment again with a higher fee', async () => {
+    const { cli, centsOf } = await start();
+    await cli('pay alice bob 5 --fee 0.02');
+    const raised = await cli('pay alice bob 5 --fee 0.50');
+    expect(raised).toEqual({ code: EXIT.failed, out: '', err: expect.stringContaining('pending with a lower fee') });
+    for (const line of [
+      'bob 5 --fee 0.02',
+      'bob 5',
+      'bob 6 --fee 0.50',
+      'eve 5 --fee 0.50',
+      'bob 5 --fee 0.50 --yes',
+    ]) {
+      expect(await cli(`pay alice ${line}`), line).toMatchObject({ code: EXIT.ok });
+    }
+    await cli('mine');
+    expect(await cli('pay alice bob 5 --fee 0.60')).toMatchObject({ code: EXIT.ok });
+    expect(await centsOf('bob')).toBe(3_100);
+  });
+
   it('is recognised by a key that is pending for the payer, or in a recent block', async () => {
     const { cli } = await start();
     const key = KEY.toString('hex');

@@ -11,9 +11,8 @@ import { printable, wrapped } from '../kit/output/format.js';
 import { widthOf, type Terminal } from '../kit/output/terminal.js';
 import { untilStopped } from '../kit/until-stopped.js';
 import { namerOf } from '../kit/wallets/coin-network.js';
-import { checkMeant, notePracticeWallets } from '../kit/wallets/wallet-argument.js';
+import { checkMeant, notePracticeWallets, readWallet } from '../kit/wallets/wallet-argument.js';
 import { askedNodes } from './asked-nodes.js';
-import { readWalletOrKeyFile } from './payer.js';
 import { WalletLines } from './wallet-lines.js';
 
 const CANNOT_CHECK = 'A light wallet cannot detect invented or spent coins, or what nodes hide.';
@@ -29,7 +28,7 @@ export async function watchWallet(text: string, options: WatchOptions, terminal:
   const genesis = options.genesis === undefined ? undefined : fullHashOf(options.genesis, '--genesis');
   const asked = await askedNodes(options.ask ?? [], options, terminal);
   const nodeIds = asked.map(({ name }) => name).filter(isName);
-  const wallet = await readWalletOrKeyFile(text, { nodeIds }, terminal);
+  const wallet = await readWallet(text, { nodeIds });
   const nodes = new Map<string, WalletNode>();
   for (const { name, client } of asked) nodes.set(name, await client.call((api) => Promise.resolve(api)));
 

@@ -1,4 +1,6 @@
-import { PassThrough } from 'node:stream';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
 import { describe, expect, it, vi } from 'vitest';
 import { encodeDataTransaction } from '../../consensus/data-transaction.js';
 import {
@@ -12,6 +14,8 @@ import {
   stopListening,
   stopServing,
 } from '../../../test/support/cli-rig.js';
+import { temporaryDirectory } from '../../../test/support/temp-dir.js';
+import { newKeyFiles } from '../../client/payments/key-files.js';
 
 /** The JSON body of an entry that was posted to the node. */
 interface Sent {
@@ -23,6 +27,33 @@ interface Sent {
 const CONFIRMED = { status: 'confirmed', block: { index: 7, hash: HASH }, confirmations: 1 };
 
 describe('submit', () => {
+  it('posts a private key only if the user confirms', async () => {
+    let posts = 0;
+    const url = await serve({ 'POST /blocks': (body, request) => ((posts += 1), accept(body, request)) });
+    const { secretText, publicText } = newKeyFiles();
+    const file = join(temporaryDirectory(), 'ada');
+    writeFileSync(file, secretText);
+    const submit = (args: string[], options = {}) => run(['submit', '--url', url, ...args], options);
+    const answering = (answer: string) => ({
+      stdin: Object.assign(Readable.from([answer]), { isTTY: true }),
+      columns: 80,
+    });
+    for (const refused of [
+      await submit(['--file', file]),
+      await submit(['-'], { stdin: secretText }),
+      await submit(['-'], answering(secretText)),
+      await submit([`My key: ${secretText.replaceAll('\n', ' ')}`]),
+      await submit(['--file', file], answering('\n')),
+    ]) {
+      expect(refused).toEqual({ code: 1, out: '', err: expect.stringContaining('contains a private key') });
+    }
+    expect(posts).toBe(0);
+    await submit(['--file', file, '--yes']);
+    await submit(['--file', file], answering('y\n'));
+    await submit([`Never share a PRIVATE KEY. Pay me at ${publicText}`]);
+    expect(posts).toBe(3);
+  });
+
   it('posts the text with the token, and reads - from stdin without the final line break', async () => {
     const seen: string[] = [];
     const url = await serve({

@@ -1,9 +1,7 @@
 import { signerOf } from '../../consensus/ed25519.js';
 import { readKeyFile } from '../../consensus/private-key.js';
 import { RuleError } from '../../consensus/rule-error.js';
-import { publicKeyLine } from '../../consensus/ssh-signature.js';
 import { checkSignature, decodeTransaction } from '../../consensus/transaction.js';
-import { bytesOfBase64 } from '../bytes.js';
 import { MinichainError } from '../minichain-error.js';
 
 /** An Ed25519 key that is stored elsewhere, such as in WebCrypto, a key service or an agent. */
@@ -48,11 +46,10 @@ export function checkOwnSignature(bytes: Uint8Array, genesis: string): void {
   }
 }
 
-/** Returns the key in the line of a .pub file, or undefined if the text is not such a line. */
-export function keyOfLine(line: string): Uint8Array | undefined {
-  const [type, base64 = ''] = line.trim().split(/\s+/);
-  const key = bytesOfBase64(base64)?.subarray(-32);
-  return key !== undefined && publicKeyLine(key) === `${type} ${base64}` ? key : undefined;
+/** Returns the public key in the text of a .pub file, or undefined if the text has none, several or a secret key. */
+export function keyOfLine(text: string): Uint8Array | undefined {
+  const file = readKeyFile(text);
+  return file.kind === 'public' ? file.publicKey : undefined;
 }
 
 export function badKey(reason: string): MinichainError {

@@ -1,6 +1,7 @@
 // Recognises orders that are valid, but probably not what the payer means. A payment cannot be taken back.
 import { CENTS_PER_COIN, formatAmount } from '../../consensus/coins/amount.js';
 import { CAST, practiceWallet } from '../../consensus/coins/wallet.js';
+import type { ActivityItem, ActivityPage } from '../answers.js';
 import { hexOf } from '../bytes.js';
 import { shortKeyWarning } from './wallets.js';
 
@@ -28,6 +29,28 @@ export function isHighFee(amountCents: number, feeCents: number): boolean {
 export function doubtAboutFee(amountCents: number, feeCents: number): string | undefined {
   if (!isHighFee(amountCents, feeCents)) return undefined;
   return `the fee of ${formatAmount(feeCents)} is more than the amount of ${formatAmount(amountCents)}`;
+}
+
+/**
+ * Finds a pending payment that differs from the order only in its lower fee. Nothing replaces a payment, so a payer who
+ * wants to raise the fee would pay twice.
+ * @param readPage reads the payer's activity, which begins with the pending items.
+ */
+export async function findCheaperPayment(
+  order: { readonly recipientKey: string; readonly amountCents: number; readonly feeCents: number },
+  readPage: (cursor: string | undefined) => Promise<ActivityPage>,
+): Promise<ActivityItem | undefined> {
+  const isCheaper = ({ kind, status, feeCents, recipients }: ActivityItem): boolean =>
+    kind === 'sent' &&
+    status === 'pending' &&
+    (feeCents ?? 0) < order.feeCents &&
+    recipients.some(({ owner, amountCents }) => owner === order.recipientKey && amountCents === order.amountCents);
+  for (let cursor: string | undefined; ;) {
+    const { items, next } = await readPage(cursor);
+    const cheaper = items.find(isCheaper);
+    if (cheaper !== undefined || next === null || items.at(-1)?.status !== 'pending') return cheaper;
+    cursor = next;
+  }
 }
 
 /** Says in English why the recipient is probably a mistake, if it is. */

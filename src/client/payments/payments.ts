@@ -1,3 +1,4 @@
+import { hasPrivateKey } from '../../common/text/has-private-key.js';
 import { MAX_MONEY_CENTS } from '../../consensus/coins/amount.js';
 import { practiceWallet } from '../../consensus/coins/wallet.js';
 import { bytesToSign } from '../../consensus/ssh-signature.js';
@@ -304,7 +305,7 @@ function checkCents(name: string, cents: number, min: number): void {
 }
 
 function signerOfPayer(from: string | SigningKey, nodeIds: readonly string[]): Signer {
-  if (typeof from !== 'string' || /^\s*(-----BEGIN|PuTTY-)/.test(from)) return readSigningKey(from);
+  if (typeof from !== 'string' || hasPrivateKey(from)) return readSigningKey(from);
   // Throws if the text is no wallet at all.
   walletKeyOf(from, nodeIds);
   if (!isPracticeName(from, nodeIds)) throw badKey('it is a public key, and paying needs the private one');

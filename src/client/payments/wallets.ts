@@ -1,4 +1,5 @@
 // Wallets as people write and read them. Nodes know only keys.
+import { hasPrivateKey } from '../../common/text/has-private-key.js';
 import { formatAmount } from '../../consensus/coins/amount.js';
 import { CAST, isWalletName, practiceWallet } from '../../consensus/coins/wallet.js';
 import type { TransactionView } from '../answers.js';
@@ -33,7 +34,7 @@ export function parseWallet(text: string, nodeIds: readonly string[] = []): Wall
     const looksLikeShortKey = KEY_START.test(text) && !isNodeId(text, nodeIds);
     return { kind: 'practice', key: hexOf(practiceWallet(text).key), looksLikeShortKey };
   }
-  const key = KEY.test(text) ? bytesOfHex(text) : keyOfOneLine(text);
+  const key = KEY.test(text) ? bytesOfHex(text) : keyOfLine(text);
   if (key === undefined) return { kind: 'none', reason: whyNoWallet(text) };
   if (isUsableKey(key)) return { kind: 'key', key: hexOf(key) };
   return { kind: 'none', reason: 'this is not a valid Ed25519 key, so nobody could spend what it receives' };
@@ -97,13 +98,8 @@ function isNodeId(text: string, nodeIds: readonly string[]): boolean {
   return nodeIds.some((id) => id.toLowerCase() === text.toLowerCase());
 }
 
-/** Of several keys, as in an authorized_keys file, none is chosen. */
-function keyOfOneLine(text: string): Uint8Array | undefined {
-  return text.trim().includes('\n') ? undefined : keyOfLine(text);
-}
-
 function whyNoWallet(text: string): string {
-  if (text.includes('PRIVATE KEY')) return 'this is a private key: keep it secret, and use its .pub file';
+  if (hasPrivateKey(text)) return 'this is a private key: keep it secret, and use its .pub file';
   if (/^(SHA256|MD5):/i.test(text)) return 'a fingerprint does not contain the key: use the public key itself';
   if (/^(ssh|ecdsa|sk)-\S+\s/.test(text)) return 'this is not a single, complete Ed25519 key ("ssh-ed25519 AAAA...")';
   if (/^[0-9a-f]+(…|\.\.\.)[0-9a-f]*$/i.test(text)) return 'this key is shortened: use all of its 64 hex digits';

@@ -15,7 +15,9 @@ export function whyOpenToOthers(path: string): string | undefined {
   const mode = type & 0o777;
   const forbidden = isGroupOfPod(gid) ? OTHER_BITS : GROUP_BITS | OTHER_BITS;
   if ((mode & forbidden) === 0) return undefined;
-  return `others can read it (permissions ${mode.toString(8).padStart(4, '0')}): \`chmod 600 ${shellWord(path)}\``;
+  // On a Windows drive under WSL, every file has this mode, and chmod does nothing.
+  const otherwise = mode === 0o777 ? ', or move it to a drive that has permissions' : '';
+  return `others can read it (permissions ${mode.toString(8).padStart(4, '0')}): \`chmod 600 ${shellWord(path)}\`${otherwise}`;
 }
 
 /**

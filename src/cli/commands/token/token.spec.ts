@@ -17,6 +17,7 @@ import { quickPolls } from '../../../../test/support/quick-polls.js';
 import { startRestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
+import { publicKeyLine } from '../../../consensus/ssh-signature.js';
 
 const OLD = 'a1'.repeat(16);
 const OLD_LINES = `# ours\nold ${OLD} # until May\n`;
@@ -115,7 +116,7 @@ it('names a signing key relative to the token file, and lists it', async () => {
 
 it.each([
   [undefined, 'does not exist'],
-  ['ssh-ed25519 AAAA', 'without .pub'],
+  [publicKeyLine(Buffer.alloc(32, 1)), 'without .pub'],
   ['-----BEGIN RSA PRIVATE KEY-----', 'type RSA'],
   ['-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----', 'passphrase'],
 ])('adds no token with the key file %j', async (content, reason) => {

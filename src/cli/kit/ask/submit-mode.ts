@@ -9,6 +9,7 @@ export interface SubmitOptions extends ClientOptions {
   readonly signature?: string;
   readonly wait?: true | string;
   readonly mine?: boolean;
+  readonly yes?: boolean;
   readonly timeout: number;
 }
 

@@ -1,9 +1,11 @@
 import { createInterface } from 'node:readline';
-import type { Terminal } from './terminal.js';
+import { CliError, EXIT } from '../exit.js';
+import { wrapped } from './format.js';
+import { widthOf, type Terminal } from './terminal.js';
 
 /** Reports whether the terminal is interactive, so that a user can answer questions. */
 export function isInteractive({ stdin, stderr }: Terminal): boolean {
-  return 'isTTY' in stdin && stdin.isTTY === true && stderr.isTTY === true;
+  return 'isTTY' in stdin && stdin.isTTY === true && !stdin.readableEnded && stderr.isTTY === true;
 }
 
 /**
@@ -21,4 +23,23 @@ export async function ask({ stdin, stderr }: Terminal, question: string): Promis
     // An active stdin would keep this process running.
     stdin.pause();
   }
+}
+
+/**
+ * Asks at a terminal whether to go on in spite of the doubts.
+ * @param verb what the command would do.
+ * @throws CliError unless there are no doubts, or the user agrees.
+ */
+export async function confirmDoubts(
+  doubts: readonly string[],
+  verb: 'Pay' | 'Mine' | 'Post',
+  terminal: Terminal,
+): Promise<void> {
+  if (doubts.length === 0) return;
+  if (!isInteractive(terminal)) {
+    throw new CliError([...doubts, 'If you mean it, run this command again with --yes.'].join('\n'), EXIT.failed);
+  }
+  for (const doubt of doubts) terminal.stderr.write(wrapped(`minichain: ${doubt}`, widthOf(terminal.stderr)));
+  const answer = await ask(terminal, `${verb} anyway? [y/N] `);
+  if (!/^y(es)?$/i.test(answer)) throw new CliError('you did not confirm', EXIT.failed);
 }

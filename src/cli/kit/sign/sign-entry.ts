@@ -3,7 +3,7 @@ import { closeSync, openSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
 import { whyOpenToOthers } from '../../../common/files/private-file.js';
 import { shellWord } from '../../../common/text/shell-quote.js';
-import { readKeyFile } from '../../../consensus/private-key.js';
+import { readKeyFile, type KeyFile } from '../../../consensus/private-key.js';
 import { RuleError } from '../../../consensus/rule-error.js';
 import { encodeSignedTransaction } from '../../../consensus/signed-entry.js';
 import { signWith } from '../../../consensus/ed25519.js';
@@ -67,7 +67,7 @@ export interface LoadedKey {
   readonly bytes: Buffer;
   /** The content as UTF-8 without a byte order mark. */
   readonly plain: Buffer;
-  readonly file: Exclude<ReturnType<typeof readKeyFile>, { kind: 'unusable' }>;
+  readonly file: Exclude<KeyFile, { kind: 'unusable' }>;
 }
 
 /** @throws CliError if the file is not a usable key, or is a private key that other users can read. */
@@ -183,6 +183,8 @@ export async function whyBadLayout(path: string): Promise<string | undefined> {
   const content = bytes?.toString('latin1') ?? '';
   const isTidy = /^-----BEGIN .*-----\n[^]*\n-----END .*-----\n/.test(content);
   if (isTidy || !content.includes('BEGIN OPENSSH PRIVATE KEY')) return undefined;
+  if (!/^\s*-----BEGIN/.test(content))
+    return 'OpenSSH cannot read a private key that follows other text: delete that text';
   const fault = content.includes('\r')
     ? 'has Windows line ends (CRLF)'
     : 'has stray spaces, or lacks its last line break';

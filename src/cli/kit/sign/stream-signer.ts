@@ -1,5 +1,5 @@
-import { PUBLIC_KEY_BYTES, signWith } from '../../../consensus/ed25519.js';
-import { bytesToSign, encodeArmour, signatureNamespace } from '../../../consensus/ssh-signature.js';
+import { signWith } from '../../../consensus/ed25519.js';
+import { bytesToSign, encodeArmour, keyBlob, signatureNamespace } from '../../../consensus/ssh-signature.js';
 import type { Terminal } from '../output/terminal.js';
 import { loadKey, unusableKey, whyBadLayout } from './sign-entry.js';
 import { signWithAgent } from './ssh-agent.js';
@@ -13,23 +13,20 @@ export type StreamSigner = (data: string, genesis: string, signal: AbortSignal) 
  * @throws CliError
  */
 export async function openStreamSigner(keyPath: string, env: Terminal['env']): Promise<StreamSigner> {
-  const { plain, file } = await loadKey(keyPath);
+  const { file } = await loadKey(keyPath);
   if (file.kind === 'private') {
     const { publicKey, seed } = file.key;
     return signerOf(publicKey, (message) => Promise.resolve(signWith(seed, message)));
   }
-  const encoded = file.kind === 'public' ? /ssh-ed25519\s+(\S+)/.exec(plain.toString('latin1'))?.[1] : undefined;
-  if (encoded === undefined) {
+  if (file.kind !== 'public') {
     const advice = '--lines cannot ask for a passphrase: add the key to ssh-agent, and name its .pub file';
     const layout = await whyBadLayout(keyPath);
     throw unusableKey(keyPath, layout === undefined ? advice : `${advice}. ${layout}`);
   }
   const socketPath = env['SSH_AUTH_SOCK'];
   if (!socketPath) throw unusableKey(keyPath, 'a public key needs ssh-agent, and SSH_AUTH_SOCK is not set');
-  const blob = Buffer.from(encoded, 'base64');
-  return signerOf(blob.subarray(-PUBLIC_KEY_BYTES), (message, signal) =>
-    signWithAgent(socketPath, blob, message, signal),
-  );
+  const blob = keyBlob(file.publicKey);
+  return signerOf(file.publicKey, (message, signal) => signWithAgent(socketPath, blob, message, signal));
 }
 
 function signerOf(

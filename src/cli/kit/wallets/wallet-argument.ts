@@ -1,22 +1,21 @@
 // Reads the wallets and amounts that people type.
-import { readFileSync, readdirSync, statSync } from 'node:fs';
 import { hexOf } from '../../../client/bytes.js';
 import { parseWallet, shortKeyWarning } from '../../../client/payments/wallets.js';
-import { ignoringErrors } from '../../../common/ignoring-errors.js';
+import { hasPrivateKey } from '../../../common/text/has-private-key.js';
 import { parseAmount } from '../../../consensus/coins/amount.js';
 import { CAST, practiceWallet } from '../../../consensus/coins/wallet.js';
-import { plainText } from '../../../consensus/proofs/plain-text.js';
+import { readKeyFile } from '../../../consensus/private-key.js';
 import type { NodeClient } from '../ask/node-client.js';
 import { CliError, EXIT } from '../exit.js';
 import { isFile, readInput } from '../files/files.js';
 import { printable, wrapped } from '../output/format.js';
 import { widthOf, type Terminal } from '../output/terminal.js';
 import { namerOf, type CoinNetwork } from './coin-network.js';
+import { doubtAboutName, doubtAboutPair, isKeyPath, keyTextOf, MAX_KEY_FILE_BYTES } from './key-files.js';
 
-const MAX_KEY_FILE_BYTES = 65_536;
 const MAX_SHOWN = 80;
 
-export const WALLET_HELP = "a name, a node's id, a public key or a .pub file";
+export const WALLET_HELP = "a name, a node's id, a public key or a key file";
 
 export interface TypedWallet {
   /** The argument, with which another command finds the same wallet. */
@@ -28,41 +27,45 @@ export interface TypedWallet {
   readonly isPractice: boolean;
   /** Whether it is a name that was probably meant as the start of a key. */
   readonly looksLikeShortKey?: boolean;
+  /** The file from which the key was read. */
+  readonly path?: string;
 }
 
 type NodeIds = Pick<CoinNetwork, 'nodeIds'>;
 
 /**
- * Reads what `parseWallet` reads, or a .pub file.
+ * Reads what `parseWallet` reads, or the public key of any key file. It asks for no passphrase.
  * @throws CliError if the text is no wallet.
  */
 export async function readWallet(text: string, { nodeIds }: NodeIds): Promise<TypedWallet> {
-  // This comes first, so that a peer cannot divert a payment by naming itself after the file.
-  if (text.endsWith('.pub')) return readPublicFile(text);
+  if (isKeyPath(text, nodeIds)) return readFileWallet(text);
   const wallet = parseWallet(text, nodeIds);
   if (wallet.kind === 'practice') {
     const { key, looksLikeShortKey } = wallet;
     return { text, key, name: printable(text), isPractice: true, looksLikeShortKey };
   }
-  if (isFile(text)) throw refusedWallet(text, 'of a key pair, name the .pub file');
   if (wallet.kind === 'none') throw refusedWallet(text, wallet.reason);
   return { text, key: wallet.key, name: namerOf(nodeIds)(wallet.key), isPractice: false };
 }
 
 /** Like `readWallet`, for an argument that may be any text. Returns undefined if it is no wallet. */
-export function findWallet(text: string, network: NodeIds): Promise<TypedWallet | undefined> {
+export async function findWallet(text: string, network: NodeIds): Promise<TypedWallet | undefined> {
+  // Reading a text such as /dev/stdin might never end.
+  if (isKeyPath(text, network.nodeIds) && !isFile(text)) return undefined;
   return readWallet(text, network).catch((error: unknown) => {
     if (error instanceof CliError) return undefined;
     throw error;
   });
 }
 
-async function readPublicFile(path: string): Promise<TypedWallet> {
-  const bytes = await readInput({ path, what: 'the public key', maxBytes: MAX_KEY_FILE_BYTES });
-  const wallet = parseWallet(plainText(bytes).toString('latin1').trim());
-  if (wallet.kind === 'practice') throw refusedWallet(path, 'the file contains no public key');
+async function readFileWallet(path: string): Promise<TypedWallet> {
+  const bytes = await readInput({ path, what: 'the key', maxBytes: MAX_KEY_FILE_BYTES });
+  const file = readKeyFile(keyTextOf(path, bytes));
+  if (file.kind === 'unusable') throw refusedWallet(path, file.reason);
+  if (file.publicKey === undefined) throw refusedWallet(path, 'its passphrase also hides the public key');
+  const wallet = parseWallet(hexOf(file.publicKey));
   if (wallet.kind === 'none') throw refusedWallet(path, wallet.reason);
-  return { text: path, key: wallet.key, name: printable(path), isPractice: false };
+  return { text: path, key: wallet.key, name: printable(path), isPractice: false, path };
 }
 
 /**
@@ -96,32 +99,17 @@ export function notePracticeWallets(wallets: readonly TypedWallet[], { stderr }:
   stderr.write(wrapped(note, widthOf(stderr)));
 }
 
-/** Says why a name was probably meant as the key file of that name, if it was. */
-export function doubtAboutKeyFile({ text, name, isPractice }: TypedWallet, isPayer = false): string | undefined {
-  if (!isPractice) return undefined;
-  // A name means the same wallet in any case, so the file may be spelt differently.
-  const stems = (ignoringErrors(() => readdirSync('.')) ?? []).map((file) => file.replace(/\.pub$/, ''));
-  const stem = [text, ...stems].find(
-    (one) => one.toLowerCase() === text.toLowerCase() && (isFile(`${one}.pub`) || isSecretKeyFile(one)),
-  );
-  if (stem === undefined) return undefined;
-  const file = printable(stem);
-  const doubt = `${name} is a name, and not your key file`;
-  if (isPayer) return `${doubt}: write ./${file}`;
-  if (isFile(`${stem}.pub`)) return `${doubt}: write ${file}.pub`;
-  return `${doubt}: \`minichain balance ./${file}\` shows its public key`;
-}
-
-export function isSecretKeyFile(path: string): boolean {
-  if (!isFile(path) || statSync(path).size > MAX_KEY_FILE_BYTES) return false;
-  return ignoringErrors(() => plainText(readFileSync(path)).includes('PRIVATE KEY')) ?? false;
+/** Says why the key files in the folder suggest that another wallet was meant, if they do. */
+export function doubtAboutKeyFile({ text, key, path, isPractice }: TypedWallet, isPayer = false): string | undefined {
+  if (isPractice) return doubtAboutName(text, { isPayer });
+  return path === undefined ? undefined : doubtAboutPair(path, key);
 }
 
 /** @throws CliError if a name that was probably meant as a key has never been used, because its 0 would mislead. */
 export function checkMeant(wallet: TypedWallet, isUsed: boolean, { stderr }: Terminal): void {
   const doubt = wallet.looksLikeShortKey ? shortKeyWarning(wallet.name) : doubtAboutKeyFile(wallet);
   if (doubt === undefined) return;
-  if (!isUsed) throw new CliError(doubt, EXIT.usage);
+  if (!isUsed && wallet.isPractice) throw new CliError(doubt, EXIT.usage);
   stderr.write(wrapped(`minichain: warning: ${doubt}`, widthOf(stderr)));
 }
 
@@ -140,6 +128,6 @@ export async function warnOfNewRecipient(
 }
 
 function refusedWallet(argument: string, reason: string): CliError {
-  const shown = argument.includes('PRIVATE KEY') ? 'the wallet' : `"${printable(argument, MAX_SHOWN)}"`;
+  const shown = hasPrivateKey(argument) ? 'the wallet' : `"${printable(argument, MAX_SHOWN)}"`;
   return new CliError(`${shown} cannot be used: ${reason}`, EXIT.usage);
 }

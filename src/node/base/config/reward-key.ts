@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { practiceWallet } from '../../../consensus/coins/wallet.js';
-import { PUBLIC_KEY_BYTES, checkPublicKey } from '../../../consensus/ed25519.js';
+import { checkPublicKey } from '../../../consensus/ed25519.js';
 import { readKeyFile } from '../../../consensus/private-key.js';
 import { decodeSignerText } from '../../../consensus/proofs/allowed-signers.js';
 import { RuleError } from '../../../consensus/rule-error.js';
-import { publicKeyLine } from '../../../consensus/ssh-signature.js';
 import { readUserPath } from './field.js';
 import type { NodeConfig } from './node-config.js';
 import { HEX_KEY, KEY_LINE } from './schema.js';
@@ -29,7 +28,7 @@ export function readRewardKey(
   const key = HEX_KEY.test(given)
     ? usable(Buffer.from(given, 'hex'))
     : KEY_LINE.test(given)
-      ? keyOfLine(given)
+      ? keyIn(given)
       : keyAt(given);
   if (typeof key !== 'string') return key.toString('hex');
   problems.push(`${origin}: ${shown(given)} ${key}`);
@@ -41,23 +40,18 @@ export function readRewardKey(
 function keyAt(given: string): Buffer | string {
   const read = readUserPath(given);
   if ('problem' in read) return read.problem;
-  let text: string;
   try {
-    text = decodeSignerText(readFileSync(read.path)).trim();
+    return keyIn(decodeSignerText(readFileSync(read.path)));
   } catch (error) {
     return whyUnreadable(error);
   }
-  const file = readKeyFile(text);
-  if (file.kind === 'unusable') return 'is not an Ed25519 public key: create one with `minichain wallet new FILE`';
-  if (file.kind !== 'public') return 'contains a private key, which a node must not have: name the public key';
-  return text.includes('\n') ? 'has several lines: name a file with one key' : keyOfLine(text);
 }
 
-function keyOfLine(line: string): Buffer | string {
-  const [type, base64 = ''] = line.split(/\s+/);
-  const key = Buffer.from(base64, 'base64').subarray(-PUBLIC_KEY_BYTES);
-  const isWhole = key.length === PUBLIC_KEY_BYTES && publicKeyLine(key) === `${type} ${base64}`;
-  return isWhole ? usable(key) : 'has a corrupt key: copy it again';
+function keyIn(text: string): Buffer | string {
+  const file = readKeyFile(text);
+  if (file.kind === 'public') return usable(Buffer.from(file.publicKey));
+  if (file.kind === 'unusable') return `is not an Ed25519 public key: ${file.reason}`;
+  return 'contains a private key, which a node must not have: name the public key';
 }
 
 function usable(key: Buffer): Buffer | string {
