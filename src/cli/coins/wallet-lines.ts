@@ -34,6 +34,7 @@ export class WalletLines {
   /** The timers of nodes that are behind, and have not been shown as such. */
   readonly #lagging = new Map<string, NodeJS.Timeout>();
   #shownBalance: string | undefined;
+  #isTipMissing = false;
 
   constructor(
     private readonly output: Output,
@@ -46,6 +47,7 @@ export class WalletLines {
       this.#showNews(report.news.filter((news) => news.change === change));
     }
     this.#showBalance(report);
+    this.#showMissingTip(report);
   }
 
   end(): void {
@@ -84,6 +86,17 @@ export class WalletLines {
     if (state === this.#shownBalance || (balanceCents === null && this.options.once)) return;
     this.#shownBalance = state;
     this.#print('balance', { height, tip, balanceCents, immatureCents }, describeBalance(report));
+  }
+
+  /** The wallet keeps the chain with the most work, even if the nodes have deleted it. */
+  #showMissingTip({ height, tip, nodes }: WalletReport): void {
+    const answers = [...nodes.values()].filter((node) => 'height' in node);
+    if (answers.length === 0) return;
+    const wasMissing = this.#isTipMissing;
+    this.#isTipMissing = answers.every((node) => node.state === 'other-branch' || node.height < height);
+    if (!this.#isTipMissing || wasMissing) return;
+    const news = `no node that answers has this wallet's tip, block ${count(height)}`;
+    this.#print('missing-tip', { height, tip }, `${news}: if the chain was reset, start this command again`);
   }
 
   #print(type: string, event: object, text: string): void {

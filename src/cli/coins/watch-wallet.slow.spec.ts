@@ -41,6 +41,28 @@ it('reports a payment, its confirmations and its undoing until it is stopped', a
   expect(watching.err).toContain('A light wallet cannot');
 });
 
+it('says once that no node has its tip, after the chain was reset', async () => {
+  const [first, second] = [await startNode(), await startNode()];
+  await cli(`mine 3 --url ${first}`);
+  let target = first;
+  const url = await startServer((request, response) => {
+    void fetch(target + request.url).then(async (answer) => response.writeHead(answer.status).end(await answer.text()));
+  });
+  const watching = begin(['wallet', 'watch', 'bob', '--ask', url]);
+  await expect.poll(() => watching.out).toContain('balance 0 at block 3');
+  target = second;
+  await expect.poll(() => watching.out).toContain('start this command again');
+  await cli(`mine --to eve --url ${second}`);
+  await expect.poll(() => watching.out).toContain('is on another branch');
+  process.emit('SIGINT');
+  await watching.code;
+  expect(watching.out.match(/no node that answers has this wallet's tip, block 3/g)).toHaveLength(1);
+});
+
+it('says that --ask has taken the wallet', async () => {
+  expect((await cli('wallet watch --ask node-1 ada.pub')).err).toContain("'wallet': put it before --ask");
+});
+
 it('shortens a long history in text, and lists all of it as JSON', async () => {
   const url = await startNode();
   await cli(`mine 25 --to alice --url ${url}`);

@@ -7,25 +7,23 @@ import { runInSlices } from '../time-slices.js';
 import { Branch } from './branch.js';
 import type { LightWallet, WalletHeader } from './light-wallet.js';
 import { reportOfFailure, type NodeReport } from './node-report.js';
-import { askClaims, askHeaders, type Claim, type WalletNode } from './wallet-node.js';
+import { askClaims, askHeaders, askIsCatchingUp, type Claim, type WalletNode } from './wallet-node.js';
 
 /** After a new block, the first few items usually reach what the wallet has already read. */
 const FIRST_PAGE_ITEMS = 4;
+/** Pages grow by this factor, so that the download is at most a few times what is new. */
+const PAGE_GROWTH = 4;
 const PAGE_ITEMS = 1_000;
 /** An honest node sends pages without a new proof only for pending payments and side blocks. */
 const MAX_EMPTY_PAGES = 200;
 /** A turn starts again if the node's tip has changed during it, up to this many times. */
 const MAX_ATTEMPTS = 3;
 
-interface Listed {
-  /** The node has listed the wallet's transactions in this block and in all its ancestors. */
-  readonly to: WalletHeader;
-  readonly isCatchingUp: boolean;
-}
-
 export class AskedNode {
   readonly #branch: Branch;
-  #listed: Listed | undefined;
+  /** The node has listed the wallet's transactions in this block and in all its ancestors. */
+  #listedTo: WalletHeader | undefined;
+  #isCatchingUp = false;
   #outcome: NodeReport | 'answered' = { state: 'asking' };
   #turn: Promise<void> | undefined;
   #newProofs = 0;
@@ -42,7 +40,7 @@ export class AskedNode {
     if (this.#outcome !== 'answered') return this.#outcome;
     const { tip } = this.#branch;
     if (!this.wallet.isActive(tip)) return { state: 'other-branch', height: tip.height };
-    const isCurrent = this.#listed?.to.hash === this.wallet.tip.hash && !this.#listed.isCatchingUp;
+    const isCurrent = this.#listedTo?.hash === this.wallet.tip.hash && !this.#isCatchingUp;
     return { state: isCurrent ? 'current' : 'behind', height: tip.height };
   }
 
@@ -57,7 +55,7 @@ export class AskedNode {
   }
 
   get #hasListedAll(): boolean {
-    return this.#listed?.to.hash === this.wallet.forkPointOf(this.#branch.tip).hash;
+    return this.#listedTo?.hash === this.wallet.forkPointOf(this.#branch.tip).hash;
   }
 
   /** Forgets how the last turn ended, so that the report describes only the next. */
@@ -75,7 +73,8 @@ export class AskedNode {
       for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
         await this.#readHeaders(signal);
         if (this.#branch.isWeighed) break;
-        if (!this.#hasListedAll || this.#listed?.isCatchingUp === true) await this.#readProofs(signal);
+        if (this.#hasListedAll) this.#isCatchingUp = await askIsCatchingUp(this.node, this.wallet.key, signal);
+        else await this.#readProofs(signal);
         if (this.#hasListedAll) break;
       }
       this.#outcome = 'answered';
@@ -131,8 +130,8 @@ export class AskedNode {
     const { wallet } = this;
     const ids = new Set<Hash>();
     let to: WalletHeader | undefined;
+    let limit = FIRST_PAGE_ITEMS;
     for (let cursor: string | undefined, emptyPages = 0; emptyPages < MAX_EMPTY_PAGES;) {
-      const limit = cursor === undefined ? FIRST_PAGE_ITEMS : PAGE_ITEMS;
       const { tip, isCatchingUp, claims, next } = await askClaims(this.node, wallet.key, { limit, cursor }, signal);
       if (tip !== this.#branch.tip.hash) await this.#readHeaders(signal, tip);
       const pageTip = this.#headerOf(tip);
@@ -140,17 +139,19 @@ export class AskedNode {
 
       const [shared, sharedBefore] = [wallet.forkPointOf(pageTip), wallet.forkPointOf(to ?? pageTip)];
       to = shared.height < sharedBefore.height ? shared : sharedBefore;
-      const listedHeight = this.#listed === undefined ? 0 : wallet.forkPointOf(this.#listed.to).height;
+      const listedHeight = this.#listedTo === undefined ? 0 : wallet.forkPointOf(this.#listedTo).height;
       const fresh = claims.filter(({ height }) => height > listedHeight);
       const before = ids.size;
       await runInSlices(this.#checkProofs(this.#withHeaders(fresh), ids), signal);
 
       if (next === undefined || fresh.length < claims.length) {
-        this.#listed = { to, isCatchingUp };
+        this.#listedTo = to;
+        this.#isCatchingUp = isCatchingUp;
         return;
       }
       if (ids.size === before) emptyPages += 1;
       cursor = next;
+      limit = this.#listedTo === undefined ? PAGE_ITEMS : Math.min(limit * PAGE_GROWTH, PAGE_ITEMS);
     }
     throw new Error('its list does not end');
   }

@@ -8,7 +8,7 @@ const MAX_REASON_LENGTH = 120;
  * What a light wallet knows about a node:
  * - `asking`: the node has not finished a turn.
  * - `current`: it has listed the wallet's transactions up to the wallet's tip.
- * - `behind`: it has listed less than that, or has said in its last list that it is catching up.
+ * - `behind`: it has listed less than that, or has said in its last turn that it is catching up.
  * - `other-branch`: its tip is not on the chain with the most work.
  * - `refused`: an answer failed one of the wallet's checks.
  * - `no-answer`, `other-network`, `needs-upgrade`: it could not be used.

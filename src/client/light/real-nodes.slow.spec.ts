@@ -76,7 +76,7 @@ it('reads a list of many pages, and afterwards only what is new', async () => {
     headers: client.headers.bind(client),
     async activity(...given: Parameters<MinichainClient['activity']>) {
       const page = await client.activity(...given);
-      items += page.items.length;
+      items += page.items.filter(({ proof }) => proof).length;
       return page;
     },
   };
@@ -89,6 +89,9 @@ it('reads a list of many pages, and afterwards only what is new', async () => {
   expect((await watch.once(nodes)).balanceCents).toBe(451 * 5_000 - 30);
   await watch.once(nodes);
   expect(items).toBe(484);
+  earn(chain, 'alice', 5);
+  expect((await watch.once(nodes)).balanceCents).toBe(456 * 5_000 - 30);
+  expect(items).toBe(484 + 4 + 16);
 });
 
 it.each([200, 500])('stops reading an endless response with the status %i', async (status) => {

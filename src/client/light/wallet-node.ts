@@ -1,4 +1,4 @@
-// The three requests of a light wallet. A node may answer anything, so each has a limit and its answer is checked.
+// The requests of a light wallet. A node may answer anything, so each has a limit and its answer is checked.
 import type { Hash } from '../../consensus/codec.js';
 import { HEADER_BYTES } from '../../consensus/header.js';
 import type { ConsensusParams } from '../../consensus/params.js';
@@ -74,6 +74,12 @@ export async function askClaims(
     claims: confirmed.map(claimOf),
     next: next === null ? undefined : string(next, 'next'),
   };
+}
+
+/** A node can fall behind without a new block or item, so this needs a question of its own. */
+export async function askIsCatchingUp(node: WalletNode, key: string, signal: AbortSignal): Promise<boolean> {
+  const answer = await unlessAborted(node.activity(key, { limit: 1, ...limits(signal) }), signal);
+  return fieldsOf(answer, 'its answer')['isCatchingUp'] === true;
 }
 
 function claimOf(item: Readonly<Record<string, unknown>>): Claim {

@@ -91,6 +91,8 @@ describe('a light wallet with honest nodes', () => {
     expect((await watch.once(one)).balanceCents).toBeNull();
     chain.isCatchingUp = false;
     expect((await watch.once(one)).balanceCents).toBe(500);
+    chain.isCatchingUp = true;
+    expect((await watch.once(one)).balanceCents).toBeNull();
   });
 
   it('reads the list of a node whose tip moves between any two requests', async () => {
@@ -219,7 +221,7 @@ describe('a bad node beside an honest one', () => {
 });
 
 describe('following a reorganisation', () => {
-  it('does not call a payment undone that has only moved to another block during a restart', async () => {
+  it('reports the new block of a payment that has moved during a restart, and does not call it undone', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     const { chain, payment } = paidChain();
     const winner = chain.fork(1).grow(1);
@@ -237,7 +239,11 @@ describe('following a reorganisation', () => {
     isDown = false;
     Object.assign(chain, winner);
     const { value } = await withTime(reports.next());
-    expect(value).toMatchObject({ balanceCents: 500, news: [], items: [{ height: 3, confirmations: 1 }] });
+    expect(value).toMatchObject({
+      balanceCents: 500,
+      news: [{ change: 'counted' }],
+      items: [{ height: 3, confirmations: 1 }],
+    });
     await reports.return();
   });
 });

@@ -19,7 +19,10 @@ const LOOK_MS = 100;
 export type { NodeReport };
 
 export interface WalletNews {
-  /** `counted`: the item is new, or counts again. `confirmed`: its confirmations have changed, up to the sixth. */
+  /**
+   * `counted`: the item is new, counts again, or has moved to another block. `confirmed`: its confirmations have
+   * changed, up to the sixth.
+   */
   readonly change: 'counted' | 'confirmed' | 'undone';
   readonly item: WalletItem;
 }
@@ -37,14 +40,22 @@ export interface WalletReport {
   readonly nodes: ReadonlyMap<string, NodeReport>;
 }
 
+/** What a report has said about an item. */
+interface Standing {
+  /** Up to SETTLED. */
+  readonly confirmations: number;
+  /** Undefined if the item does not count. */
+  readonly block?: Hash | undefined;
+}
+
 type Asked = ReadonlyMap<string, AskedNode>;
 
 /** A light wallet that asks nodes. Run one `once` or `follow` at a time. It saves nothing. */
 export class WalletWatch {
   /** The nodes of the latest call. */
   #asked: Asked = new Map();
-  /** Each item's confirmations in the last report, up to SETTLED. */
-  #reported: ReadonlyMap<Hash, number> = new Map();
+  /** The items of the last report. */
+  #reported: ReadonlyMap<Hash, Standing> = new Map();
 
   /** The first report does not wait again for a node that was silent at the start. */
   #silent: ReadonlySet<WalletNode>;
@@ -167,8 +178,12 @@ export class WalletWatch {
   #report(): WalletReport {
     const { wallet } = this;
     const items = wallet.items();
-    const news = items.flatMap((item) => newsOf(item, this.#reported.get(item.id) ?? 0));
-    this.#reported = new Map(items.map(({ id, confirmations }) => [id, Math.min(confirmations, SETTLED)]));
+    const standingOf = ({ id, confirmations }: WalletItem): Standing => ({
+      confirmations: Math.min(confirmations, SETTLED),
+      block: wallet.proofOf(id)?.hash,
+    });
+    const news = items.flatMap((item) => newsOf(item, standingOf(item), this.#reported.get(item.id)));
+    this.#reported = new Map(items.map((item) => [item.id, standingOf(item)]));
     return {
       height: wallet.tip.height,
       tip: wallet.tip.hash,
@@ -187,9 +202,7 @@ async function askAlways(node: AskedNode, signal: AbortSignal): Promise<void> {
   }
 }
 
-function newsOf(item: WalletItem, before: number): WalletNews[] {
-  const now = Math.min(item.confirmations, SETTLED);
-  if (now === before) return [];
-  if (now === 0) return [{ change: 'undone', item }];
-  return [{ change: before === 0 ? 'counted' : 'confirmed', item }];
+function newsOf(item: WalletItem, now: Standing, before: Standing = { confirmations: 0 }): WalletNews[] {
+  if (now.block !== before.block) return [{ change: now.block === undefined ? 'undone' : 'counted', item }];
+  return now.confirmations === before.confirmations ? [] : [{ change: 'confirmed', item }];
 }
