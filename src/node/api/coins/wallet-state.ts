@@ -1,7 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Clock } from '../../base/common/time/clock.js';
-import { tryAgainLater } from '../../base/common/http/http-problem.js';
+import { HttpProblem, tryAgainLater } from '../../base/common/http/http-problem.js';
 import { CLOCK } from '../../base/common/injection-keys.js';
 import { ChainService } from '../../core/chain/chain.service.js';
 import type { Ledger } from '../../core/coins/ledger.js';
@@ -33,12 +33,15 @@ export class WalletState {
     @Inject(CLOCK) private readonly clock: Clock,
   ) {}
 
-  /** @throws HttpProblem 409 `no-coins`, or 503 `reorganising` if the wait is too long. */
+  /** @throws HttpProblem 409 `no-coins`, 503 `reorganising` if the wait is too long, or 500 `ledger-damaged`. */
   async read<T>(caller: AbortSignal, read: (coins: Coins) => T): Promise<T> {
     const { chain, mempool, clock } = this;
     const { ledger } = chain;
     const { payments } = mempool;
     if (ledger === undefined || payments === undefined) throw noCoins();
+    const damage = chain.ledgerAudit?.damage;
+    if (damage !== undefined)
+      throw new HttpProblem(500, 'ledger-damaged', `this node's data is corrupt: ${damage.what}`);
     const deadlineMs = clock.monotonicMs() + MAX_WAIT_MS;
     while (mempool.areWalletsIncomplete) {
       const leftMs = deadlineMs - clock.monotonicMs();

@@ -1,6 +1,7 @@
 // The ledger's rows have no checksum, so a corrupt row can make a valid block or payment look invalid. The node would
 // then ban an honest peer, and never accept that block. Before it does, it compares the rows behind its verdict with the
-// blocks that they name. Valid blocks and payments never get here, and the work does not depend on the chain's length.
+// blocks that they name. Valid blocks and payments never get here. Only the search for a lost reward grows with
+// the payer's history, so all but its first page runs in the background.
 import { isDeepStrictEqual } from 'node:util';
 import { decodeBlock, type Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
@@ -11,10 +12,11 @@ import { nameOf, type Outpoint, type Payment } from '../../../../consensus/coins
 import { UnconfirmedRuleError, type RuleError } from '../../../../consensus/rule-error.js';
 import type { Transaction } from '../../../../consensus/transaction.js';
 import { DatabaseDamagedError } from '../../../base/storage/storage-errors.js';
-import type { Place } from '../../coins/coin.store.js';
+import type { OutputCursor, Place } from '../../coins/coin.store.js';
 import type { Ledger } from '../../coins/ledger.js';
 import { Draft } from '../draft.js';
 import type { ChainState } from '../tree/chain-state.js';
+import type { BackgroundCheck, Check } from '../upkeep/background-check.js';
 import type { BlockReader } from './block-reader.js';
 import type { EntryFinder } from './entry-finder.js';
 
@@ -25,19 +27,24 @@ interface Claim {
 }
 
 export class LedgerAudit {
+  /** The last damage that was found. Only a reindex repairs it, so it lasts as long as the process. */
+  damage: DatabaseDamagedError | undefined;
+
   constructor(
     private readonly ledger: Ledger,
     private readonly state: ChainState,
     private readonly blocks: BlockReader,
     private readonly entries: EntryFinder,
+    readonly background: BackgroundCheck,
   ) {}
 
   /**
    * Call this when Ledger.check() has thrown `error` for a child of `parent`.
+   * @param onInvalid is called later if an unconfirmed verdict proves right.
    * @throws DatabaseDamagedError or BlockDamagedError if this node's data is at fault.
    * @throws UnconfirmedRuleError if it may be. That is no fault, because any miner can cause it with an invalid block.
    */
-  checkVerdict(block: Block, parent: BlockNode, error: RuleError, draft: Draft): void {
+  checkVerdict(block: Block, parent: BlockNode, error: RuleError, draft: Draft, onInvalid: () => void): void {
     const payments = block.transactions.filter((item) => item.kind === 'payment');
     // A rule about a sum names no input, because it depends on all of them.
     const { input: named } = error.data;
@@ -46,20 +53,26 @@ export class LedgerAudit {
     this.checkRowsOf(inputs, draft);
     if (error.code !== 'bad-txns-inputs-missingorspent') return;
     const payment = payments.find((item) => item.inputs.some(isSuspect))!;
-    if (this.#searchForLoss(inputs[0]!, payment, parent, draft) === 'not-lost') return;
-    const doubt = 'unless the ledger has lost it, which `minichain check-data` would show';
+    const input = inputs[0]!;
+    if (this.#searchForLoss(input, payment, parent, draft).next().done) return;
+    // The draft is gone by the time that this search begins. If the node is busy, the block is offered again.
+    this.background.start(this.#searchForLoss(input, payment, parent), () => {
+      const isStillMissing = this.state.node(parent.hash) && this.ledger.at(parent).unspent(input) === undefined;
+      if (isStillMissing) onInvalid();
+    });
+    const doubt = 'unless the ledger has lost it, which the node now checks';
     throw new UnconfirmedRuleError(error.code, `${error.message}, ${doubt}`, error.data);
   }
 
   /**
-   * Call this before dropping pending payments that seem invalid on the tip.
+   * Finish this before dropping pending payments that seem invalid on the tip.
    * @throws DatabaseDamagedError or BlockDamagedError if this node's data is at fault.
    */
-  checkDrop(payments: readonly Payment[], tip: BlockNode, isPending: (id: Hash) => boolean): void {
+  *checkDrop(payments: readonly Payment[], tip: BlockNode, isPending: (id: Hash) => boolean): Check {
     this.checkRowsOf(payments.flatMap(({ inputs }) => inputs));
     for (const payment of payments) {
       const missing = payment.inputs.find((input) => !isPending(input.id) && this.ledger.output(input) === undefined);
-      if (missing !== undefined) this.#searchForLoss(missing, payment, tip);
+      if (missing !== undefined) yield* this.#searchForLoss(missing, payment, tip);
     }
   }
 
@@ -99,30 +112,33 @@ export class LedgerAudit {
    * index, but a lost one is among the payer's outputs under a damaged id, or leaves them short of the payer's balance.
    * @throws DatabaseDamagedError if the row is lost.
    */
-  #searchForLoss(input: Outpoint, { payer }: Payment, parent: BlockNode, draft?: Draft): 'not-lost' | 'unknown' {
+  *#searchForLoss(input: Outpoint, { payer }: Payment, parent: BlockNode, draft?: Draft): Check {
     const coins = this.ledger.at(parent);
-    if (coins.spenderOf(input) !== undefined) return 'not-lost';
+    if (coins.spenderOf(input) !== undefined) return;
     const blockIds = new Set(this.ledger.store.outputs(input).map(({ place }) => place.id));
     const unlisted = this.entries.find(input.id, ({ id }) => !blockIds.has(id));
     if (unlisted !== undefined && input.index < outputsOf(unlisted.transaction, unlisted.node.height).length) {
       throw this.#damage(`the ledger lacks an output of block ${unlisted.node.height} (${unlisted.node.hash})`);
     }
-    // One page, so that a wallet with a long history cannot keep the node busy.
-    const { outputs, next } = coins.pageOf(payer, Infinity);
-    const similar = outputs.filter(({ id }) => isSimilar(id, input.id));
-    this.checkRowsOf(similar, draft);
-    if (similar.some((output) => this.ledger.output(output) === undefined)) {
-      throw this.#damage("the ledger's index by owner lists an output that the ledger lacks");
+    let missingCents = coins.balanceOf(payer);
+    for (let cursor: OutputCursor | undefined; ; yield) {
+      const { outputs, next } = coins.pageOf(payer, Infinity, cursor);
+      const similar = outputs.filter(({ id }) => isSimilar(id, input.id));
+      this.checkRowsOf(similar, draft);
+      if (similar.some((output) => this.ledger.output(output) === undefined)) {
+        throw this.#damage("the ledger's index by owner lists an output that the ledger lacks");
+      }
+      missingCents -= sumOf(outputs);
+      if (missingCents === 0) return;
+      if (next === undefined) {
+        throw this.#damage(`the ledger's outputs of ${payer.toString('hex')} do not add up to its balance`);
+      }
+      cursor = next;
     }
-    if (next !== undefined) return 'unknown';
-    if (sumOf(outputs) !== coins.balanceOf(payer)) {
-      throw this.#damage(`the ledger's outputs of ${payer.toString('hex')} do not add up to its balance`);
-    }
-    return 'not-lost';
   }
 
   #damage(what: string): DatabaseDamagedError {
-    return new DatabaseDamagedError(this.ledger.store.file, what);
+    return (this.damage = new DatabaseDamagedError(this.ledger.store.file, what));
   }
 }
 

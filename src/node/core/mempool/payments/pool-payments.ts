@@ -15,6 +15,7 @@ import { SteppedJob } from '../../../base/common/time/stepped-job.js';
 import { ChainService } from '../../chain/chain.service.js';
 import type { LedgerAudit } from '../../chain/reads/ledger-audit.js';
 import { BlockDamagedError } from '../../chain/store/block-damaged-error.js';
+import { BackgroundCheck } from '../../chain/upkeep/background-check.js';
 import { MAX_PENDING_WEIGHT, PendingPayments, type Refusal } from '../../coins/pending-payments.js';
 import { MempoolSpace, PEER_SHARE, RETRY_AFTER_SECONDS } from '../intake/capacity.js';
 import { MempoolEvents, MempoolFullError, type Outcome, type PeerTransactionResult } from '../mempool.events.js';
@@ -42,6 +43,9 @@ export const pendingPaymentsProvider = {
 @Injectable()
 export class PoolPayments {
   readonly #sweeping: SteppedJob;
+  readonly #longAudit: BackgroundCheck;
+  /** The payments that the last long audit has allowed to be dropped. */
+  #audited: ReadonlySet<Hash> = new Set();
   #isSweepDue = false;
   #hasSweepFailed = false;
   /** Whether peers may have a payment that this node has refused or dropped since it last asked them. */
@@ -78,6 +82,7 @@ export class PoolPayments {
       },
       retryMs: SWEEP_RETRY_MS,
     });
+    this.#longAudit = new BackgroundCheck(clock, faults.report);
     lostBlocks.onGivenUp = (): void => this.dropInvalidSoon();
     // The process may have ended between a block and its sweep.
     this.dropInvalidSoon();
@@ -191,8 +196,20 @@ export class PoolPayments {
     const payments = [...invalid].flatMap(([payment, { conflictsWith }]) =>
       isChainIncomplete && conflictsWith === undefined ? [] : payment,
     );
-    const isPending = (id: Hash): boolean => this.pool.has(id);
-    return this.#passesAudit((audit) => audit.checkDrop(payments, this.chain.tip, isPending)) ? payments : [];
+    if (this.#longAudit.isRunning) return [];
+    const isSound = this.#passesAudit((audit) => this.#auditDrops(audit, payments));
+    return isSound && !this.#longAudit.isRunning ? payments : [];
+  }
+
+  /** An audit that needs more than one step goes on in the background, and is followed by another sweep. */
+  #auditDrops(audit: LedgerAudit, payments: readonly Payment[]): void {
+    const unaudited = payments.filter(({ id }) => !this.#audited.has(id));
+    const check = audit.checkDrop(unaudited, this.chain.tip, (id) => this.pool.has(id));
+    if (check.next().done) return void (this.#audited = new Set());
+    this.#longAudit.start(check, () => {
+      this.#audited = new Set(payments.map(({ id }) => id));
+      this.dropInvalidSoon();
+    });
   }
 
   /** The write need not be synced, because the sweep after a restart would drop the same payments. */
@@ -208,6 +225,7 @@ export class PoolPayments {
 
   stop(): void {
     this.#sweeping.cancel();
+    this.#longAudit.stop();
     this.lostBlocks.stop();
   }
 }
