@@ -8,10 +8,13 @@ import { TransientFault } from './transient-fault.js';
 
 /** A transient fault counts as a new fault if it recurs after not being reported for this long. */
 const TRANSIENT_FAULT_GAP_MS = 60_000;
+/** Background work retries every second or so, and would fill the log with one fault, such as a full disk. */
+const REPEAT_LOG_MS = 60_000;
+const MAX_REMEMBERED_MESSAGES = 100;
 
 /**
- * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is logged
- * and counted. A transient fault is logged and counted only once, however often it is reported while it lasts.
+ * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is
+ * counted, and the same message is logged once a minute. A transient fault is logged and counted only once, however often it is reported while it lasts.
  * Subscribers (the health service) decide on the consequences. Neither a peer's rule violation nor a rejected POST
  * request is a fault.
  */
@@ -21,6 +24,8 @@ export class Faults {
   readonly #count: Counter;
   /** When each transient fault last occurred, by code. */
   readonly #lastMs = new Map<string, number>();
+  /** When each other fault was last logged, by message. */
+  readonly #loggedMs = new Map<string, number>();
   readonly #hub = new EventHub<{ readonly fault: Error }>((error) => this.#record(error));
 
   constructor(@Inject(LOGGER) log: Logger, @Inject(REGISTRY) registry: Registry) {
@@ -60,8 +65,17 @@ export class Faults {
 
   #record(error: Error): void {
     this.#count.inc();
+    if (!(error instanceof TransientFault) && !this.#isDueInLog(error.message)) return;
     // The message of a transient fault names its origin, so a stack trace would add nothing.
     const facts = error instanceof TransientFault ? { code: error.code } : { err: error };
     this.#log.error(facts, `Fault of this node: ${error.message}`);
+  }
+
+  #isDueInLog(message: string): boolean {
+    const nowMs = systemClock.monotonicMs();
+    if (nowMs - (this.#loggedMs.get(message) ?? -Infinity) < REPEAT_LOG_MS) return false;
+    if (this.#loggedMs.size >= MAX_REMEMBERED_MESSAGES) this.#loggedMs.clear();
+    this.#loggedMs.set(message, nowMs);
+    return true;
   }
 }
