@@ -1,4 +1,6 @@
-import { expect, it } from 'vitest';
+import { createHash } from 'node:crypto';
+import { brotliCompressSync, deflateRawSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
 import { searchText } from './search-text.js';
 
 it('does not miss a text whose charset the node could not convert, or was told wrongly', () => {
@@ -25,4 +27,36 @@ it.each([
   ["Sean O'Brien", 'Sean\u00A0O’Brien', 'match'],
 ])('finds %s in %s as a %s', (containing, text, kind) => {
   expect(searchText({ text }, { containing }).kind).toBe(kind);
+});
+
+const bytesOf = (seed: number, length: number): Buffer =>
+  createHash('shake256', { outputLength: length }).update(String(seed)).digest();
+
+describe.each([
+  ['raw DEFLATE', (text: string) => deflateRawSync(text)],
+  ['Brotli', (text: string) => brotliCompressSync(text, { params: { 1: 1 } })],
+])('%s in base64', (_, pack) => {
+  const xml = (more = ''): string => `<LogoutRequest ID="_4f1c">${more}<NameID>Ada</NameID></LogoutRequest>`;
+  const kindOf = (text: string, containing = 'Ada'): string => searchText({ text }, { containing }).kind;
+
+  it('is searched in a query and after a path', () => {
+    const query = `GET /slo?SAMLRequest=${encodeURIComponent(pack(xml()).toString('base64'))} 302`;
+    expect([kindOf(query), kindOf(query, 'Zoë')]).toEqual(['match', 'none']);
+    expect(kindOf(`GET /view/page/${pack(xml()).toString('base64url')} 200`)).toBe('match');
+  });
+
+  it('is searched although it is longer than a token', () => {
+    const text = pack(xml(bytesOf(1, 9_000).join('; '))).toString('base64');
+    expect([kindOf(text), kindOf(text, 'Zoë')]).toEqual(['match', 'none']);
+  });
+
+  it('is unsearchable beyond 1 MiB for the record', () => {
+    const [one, other] = ['. ', '! '].map((filler) => pack(`Hi there${filler.repeat(300_000)}`).toString('base64'));
+    expect([kindOf(one!), kindOf(`${one} ${other}`)]).toEqual(['none', 'unsearchable']);
+  });
+});
+
+it('takes no token for compressed data', () => {
+  const tokens = Array.from({ length: 1_000 }, (_, seed) => bytesOf(seed, 12 + (seed % 60)).toString('base64url'));
+  expect(tokens.filter((text) => searchText({ text }, { containing: 'Zoë' }).kind !== 'none')).toEqual([]);
 });

@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { inflateSync } from 'node:zlib';
 import { decodeHTMLAttribute } from 'entities/decode';
+import { Inflater } from './inflate.js';
 
 /** Bounds the work for a text that was made to unescape into ever new escapes. */
 const MAX_NESTING = 16;
@@ -21,6 +22,8 @@ const MIN_UNMISTAKABLE_BYTES = 7;
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 const BASE64 = /(?<![\w+/-])[\w+/-]{8}[\w+/-]*/g;
+/** Compressed data must be read from its first byte, which may follow a path of this length. */
+const MAX_PREFIX_CHARS = 64;
 const BASE64_LINE_BREAK = /\r?\n(?<=[\w+/]{60}\r?\n)/g;
 /** Random bytes practically never have so many printable characters in a row around the text. */
 const LEGIBLE = /[^\p{C}\uFFFD]{16,4096}/gu;
@@ -78,9 +81,19 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
   const { containing, ignoreCase, matchCase, insideWords, wholeWord } = search;
   const encoded = [base64 ?? [], Array.from(text.matchAll(OTLP_BYTES), ([, value = '']) => value)].flat();
   const binaries = encoded.map((value) => Buffer.from(value, 'base64'));
-  const plain = [...withNarrowed(text), ...binaries.flatMap(textsOf)].map(readingsOf);
+  const outer = [...withNarrowed(text), ...binaries.flatMap(textsOf)].map(readingsOf);
+  const inflater = new Inflater();
+  for (const bytes of binaries) inflater.add(bytes);
+  const outerRuns = outer.flatMap((readings) => base64Runs(readings.at(-1)!));
+  const packedTexts = new Set(
+    outerRuns.filter((run) => startsOf(run).some((bytes) => inflater.add(bytes).some(isText))),
+  );
+  const inner = inflater.results.filter(isText).flatMap(textsOf).map(readingsOf);
+  const plain = [...outer, ...inner];
   const numbers = plain.flatMap((readings) => spelledBytes(readings.at(-1)!, readings[0]!));
-  const runs = plain.flatMap((readings) => base64Runs(readings.at(-1)!));
+  const runs = [...outerRuns, ...inner.flatMap((readings) => base64Runs(readings.at(-1)!))]
+    .filter((run) => !packedTexts.has(run))
+    .map(alignmentsOf);
   const wantedBytes = Buffer.byteLength(containing);
   // The sender may have declared its UTF-8 as UTF-16. One or two bytes occur in any such text by chance.
   const asUtf16 = wantedBytes > 2 && BEYOND_LATIN1.test(text) ? [Buffer.from(text, 'utf16le')] : [];
@@ -91,8 +104,7 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
     // Without its zero bytes, `asUtf16` would be the text itself, with word ends in place of letters such as ę.
     return [...numbers.filter(isWanted).flatMap(textsOf), ...asUtf16.filter(isWanted).map(String)].map(readingsOf);
   };
-  const decoded = runs
-    .flat()
+  const decoded = [...runs.flat(), ...inflater.results.filter((bytes) => !isText(bytes))]
     .filter(isLongEnough)
     .flatMap((bytes) => (isTrusted(bytes) ? textsOf(bytes) : legibleParts(bytes)));
   const sources = [...plain, ...spelled(true), ...decoded.map(readingsOf)].flatMap(withPlainPunctuation);
@@ -110,6 +122,7 @@ export function searchText({ text, base64 }: Content, search: Search): Finding {
   if (kept.kind !== 'none' && !wholeWord) return kept;
   const isUnconverted = text.includes('\0') || !binaries.every((bytes) => isUtf8(bytes));
   const isUnsearchable =
+    inflater.isTooLarge ||
     (BEYOND_LATIN1.test(containing) && isUnconverted) ||
     binaries.some((bytes) => CONTROL.test(bytes.toString('latin1'))) ||
     numbers.some((bytes) => isOpaque([bytes])) ||
@@ -187,13 +200,21 @@ function spelledBytes(decoded: string, raw: string): Buffer[] {
   ];
 }
 
-/** Decodes each run from its first four characters, because a path or a prefix may precede the base64. */
-function base64Runs(text: string): Buffer[][] {
+function base64Runs(text: string): string[] {
   const runs = new Set(text.replace(OTLP_BYTES, '').replace(BASE64_LINE_BREAK, '').match(BASE64));
   // Most words and paths have a capital only at their start.
-  return [...runs]
-    .filter((run) => /[a-z][^a-zA-Z]?[A-Z]|[A-Z]{2}[a-z]/.test(run))
-    .map((run) => [0, 1, 2, 3].map((start) => Buffer.from(run.slice(start), 'base64')));
+  return [...runs].filter((run) => /[a-z][^a-zA-Z]?[A-Z]|[A-Z]{2}[a-z]/.test(run));
+}
+
+/** Decodes a run from its first four characters, because a path or a prefix may precede the base64. */
+function alignmentsOf(run: string): Buffer[] {
+  return [0, 1, 2, 3].map((start) => Buffer.from(run.slice(start), 'base64'));
+}
+
+/** Decodes a run from its start, and from each slash that may end a path. */
+function startsOf(run: string): Buffer[] {
+  const ends = Array.from(run.slice(0, MAX_PREFIX_CHARS).matchAll(/\//g), ({ index }) => index + 1);
+  return [0, ...ends].map((start) => Buffer.from(run.slice(start), 'base64'));
 }
 
 /**
