@@ -26,7 +26,13 @@ give_to_owner() {
   [ "$(id -u)" != 0 ] || chown -hR "$(ls -dn "$CLONE_ROOT" | awk '{ print $3 ":" $4; exit }')" "$mc_copies" 2>/dev/null
 }
 
-# A copy gets its name, and loses it, by one rename. So a folder with an image's id is always complete.
+# A copy lists its files, because a cleaner may delete some, such as every folder named dist.
+is_complete() ( # NAME
+  cd "$mc_copies/$1" 2>/dev/null && [ -s files.txt ] || exit
+  while IFS= read -r file; do [ -e "$file" ] || exit; done <files.txt
+)
+
+# A copy gets its name, and loses it, by one rename.
 copy_image() (
   mkdir -p "$mc_copies" && draft=$(mktemp -d "$mc_copies/.draft-XXXXXX") || exit
   give_to_owner
@@ -34,36 +40,62 @@ copy_image() (
   trap 'exit 130' INT TERM HUP
   [ ! -t 2 ] || echo "copying minichain out of the image $mc_image ..." >&2
   # A container inherits the image's project label, and a running `docker compose up` would then print its output.
-  mkdir "$draft/$mc_id" &&
+  mkdir "$draft/$mc_name" &&
     docker run --rm --log-driver none --no-healthcheck --label com.docker.compose.project= \
       --entrypoint /app/host/export.sh "$mc_id" "$(uname -s)" "$(uname -m)" >"$draft/tar" &&
-    tar -xof "$draft/tar" -C "$draft/$mc_id" || exit
+    tar -xof "$draft/tar" -C "$draft/$mc_name" &&
+    (cd "$draft/$mc_name" && find . -type f >files.txt) || exit
   give_to_owner
+  is_complete "$mc_name" || mv "$mc_copies/$mc_name" "$draft/incomplete" 2>/dev/null || true
   # Another command may have been faster.
-  mv "$draft/$mc_id" "$mc_copies/" 2>/dev/null || [ -d "$mc_copies/$mc_id" ] || exit
+  mv "$draft/$mc_name" "$mc_copies/" 2>/dev/null || [ -d "$mc_copies/$mc_name" ] || exit
   # A command such as `watch` may still run from an old copy. pgrep exits with 1 if none does.
   for old in "$mc_copies"/*; do
-    [ "${old##*/}" = "$mc_id" ] || pgrep -f "${old##*/}/" >/dev/null 2>&1 || [ $? != 1 ] || mv "$old" "$draft/"
+    [ "${old##*/}" = "$mc_name" ] || pgrep -f "${old##*/}/" >/dev/null 2>&1 || [ $? != 1 ] || mv "$old" "$draft/"
   done
   find "$mc_copies" -maxdepth 1 -name '.draft-*' -mmin +60 -exec rm -rf {} + || true
 )
 
-command -v docker >/dev/null || fail "this clone is not built: $mc_build. Or install Docker, and run \`docker compose up -d --build\`"
-CLONE_PROJECT=$(cd "$CLONE_ROOT" && docker compose config --format json cli) ||
+run_copy() { # NAME ARGUMENT...
+  mc_copy=$mc_copies/$1
+  shift
+  NODE_OPTIONS='' "$mc_copy/bin/node" --version >/dev/null 2>&1 ||
+    suggest_container "this computer cannot run the Node.js in $mc_copies
+If that folder was damaged, delete it."
+  export PATH="$mc_copy/bin:$PATH"
+  exec "$mc_copy/bin/node" "$mc_copy/scripts/minichain.mjs" "$@"
+}
+
+# Many commands need no container. So while Docker does not respond, this runs the newest complete copy, or fails.
+run_unless_docker_responds() { # ARGUMENT...
+  ! docker info >/dev/null 2>&1 || return 0
+  for mc_name in $(ls -t "$mc_copies" 2>/dev/null); do
+    ! is_complete "$mc_name" || run_copy "$mc_name" "$@"
+  done
+  command -v docker >/dev/null || fail "this clone is not built: $mc_build. Or install Docker, and run \`docker compose up -d --build\`"
+  fail "Docker does not respond to this user: start it, use sudo, or $mc_build"
+}
+
+case $(uname -s) in
+  MINGW* | MSYS* | CYGWIN*) fail "Git Bash cannot run the program of the Docker image. Use WSL, or type
+\`docker compose exec node1 minichain\` in place of ./minichain." ;;
+esac
+if ! command -v docker >/dev/null || ! mc_project=$(cd "$CLONE_ROOT" && docker compose config --format json cli); then
+  run_unless_docker_responds "$@"
   fail "Compose v2 cannot read this clone's files: correct that, or $mc_build"
-mc_image=${CLONE_PROJECT#*'"image": "'} mc_image=${mc_image%%'"'*}
-if ! mc_id=$(docker image inspect --format '{{.Id}}' "$mc_image" 2>/dev/null); then
-  docker info >/dev/null 2>&1 || fail "Docker does not respond to this user: start it, use sudo, or $mc_build"
+fi
+export CLONE_PROJECT="$mc_project"
+mc_image=${mc_project#*'"image": "'} mc_image=${mc_image%%'"'*}
+if ! mc_facts=$(docker image inspect --format '{{.Id}} {{.RootFS.Layers}}' "$mc_image" 2>/dev/null); then
+  run_unless_docker_responds "$@"
   fail "there is no image $mc_image yet: run \`docker compose up -d --build\` in $CLONE_ROOT, or $mc_build"
 fi
-mc_id=${mc_id#sha256:}
-[ -d "$mc_copies/$mc_id" ] || copy_image || case $? in
+mc_id=${mc_facts%% *}
+# The layers name the copy, because some engines give an image a new id at each build, even if nothing has changed.
+mc_name=layers-$(printf '%s' "${mc_facts#* }" | cksum | cut -d ' ' -f 1)
+is_complete "$mc_name" || copy_image || case $? in
   130) exit 130 ;;
   127) fail "the image $mc_image is older than this clone: run \`docker compose up -d --build\`" ;;
   *) suggest_container "cannot copy the program out of $mc_image into $mc_copies" ;;
 esac
-NODE_OPTIONS='' "$mc_copies/$mc_id/bin/node" --version >/dev/null 2>&1 ||
-  suggest_container "this computer cannot run the Node.js in $mc_copies
-If that folder was damaged, delete it."
-export CLONE_PROJECT PATH="$mc_copies/$mc_id/bin:$PATH"
-exec "$mc_copies/$mc_id/bin/node" "$mc_copies/$mc_id/scripts/minichain.mjs" "$@"
+run_copy "$mc_name" "$@"

@@ -36,6 +36,31 @@ describeWithEngine("the copy of the image's program", () => {
     expect(complete()).toEqual([expect.not.stringContaining(first!)]);
   });
 
+  it('is renewed only if it is incomplete or the layers change, and runs without Docker', async () => {
+    const clone = await UnbuiltClone.create('renewed');
+    const version = (before: string): Promise<string> => clone.succeed(`${before} ./minichain --version`);
+    expect(await version('chmod -x scripts/from-image.sh &&')).toBe(`${VERSION}\n`);
+    const stopped = 'DOCKER_HOST=unix://$PWD/absent.sock';
+    await clone.succeed('rm -r .image/*/dist');
+    expect((await clone.run(`${stopped} ./minichain --version`)).text).toContain('Docker does not respond');
+    expect(await version('')).toBe(`${VERSION}\n`);
+
+    const tag = `minichain:${clone.project.name}`;
+    await clone.succeed(`docker build --quiet --tag ${tag} - <<'END'\nFROM ${imageUnderTest()}\nLABEL new=id\nEND`);
+    onTestFinished(() => clone.project.run(`docker image rm ${tag}`).then(() => {}));
+    const sign = join(clone.project.directory, '.image', copiesOf(clone)[0]!, 'same-copy');
+    writeFileSync(sign, '');
+    await version(`MINICHAIN_IMAGE=${tag}`);
+    expect(existsSync(sign)).toBe(true);
+    expect([await version(stopped), await version('rm programs/docker &&')]).toEqual([`${VERSION}\n`, `${VERSION}\n`]);
+  });
+
+  it('names Git Bash as the cause', async () => {
+    const clone = await UnbuiltClone.create('git-bash');
+    await clone.succeed("rm programs/uname; echo 'echo MINGW64_NT-10.0' >programs/uname && chmod +x programs/uname");
+    expect(await clone.run('./minichain --version')).toEqual({ code: 1, text: expect.stringContaining('Git Bash') });
+  });
+
   it('does not end up in the output of `docker compose up`', async () => {
     const clone = await UnbuiltClone.create('attached');
     const { name, directory, variables } = clone.project;
