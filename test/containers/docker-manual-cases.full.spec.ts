@@ -40,6 +40,21 @@ describeWithEngine('docs/docker.md and docs/log/docker.md', () => {
       .toContain('in the backup');
   });
 
+  it("refuses an overlay's data under the default file, until its mark is removed", async () => {
+    const project = await ComposeProject.create('marked');
+    const overlay = 'MINICHAIN_HTTP_WRITE_TOKEN=only-for-the-overlay COMPOSE_FILE=$COMPOSE_FILE:deploy/compose.tls.yml';
+    await project.run(
+      `export ${overlay}; docker compose up -d --wait node1 && docker compose exec -T node1 minichain submit protected --wait`,
+    );
+    await project.run('docker compose up -d node1');
+    const logs = (): Promise<string> => project.run('docker compose logs --no-log-prefix node1');
+    await expect.poll(logs, POLL).toContain('Set COMPOSE_FILE');
+    await expect(fetch(`${project.url('node1')}/chain`)).rejects.toThrow('fetch failed');
+
+    await project.run(/^ +(docker compose run .*)$/m.exec(await logs())![1]!);
+    await expect.poll(async () => (await fetch(`${project.url('node1')}/chain`)).text(), POLL).toContain('protected');
+  });
+
   it('backs up a node with its private records', async () => {
     const project = await ComposeProject.create('private');
     const node1 = { environment: { MINICHAIN_NODE_PRIVATE_DIR: '/private' }, volumes: ['private:/private'] };
