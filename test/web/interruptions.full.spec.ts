@@ -99,7 +99,7 @@ it('after a restart, the page offers the chain that was last in use, and lists a
   const { own } = chain;
   await chain.restart();
   const page = await open('');
-  await page.getByText(`You last used “${own.network}”`).waitFor();
+  await page.getByText(`Before that, you used “${own.network}”`).waitFor();
   await page.locator('.chain-notice').getByRole('button', { name: 'Back to my chain' }).click();
   await page.getByText(`network “${own.network}”`).waitFor();
   await page.locator('.chain-notice').waitFor({ state: 'detached' });

@@ -2,11 +2,13 @@ import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { MinichainClient } from '../../src/client/minichain-client.js';
+import { newKeyFiles } from '../../src/client/payments/key-files.js';
 import { walletKeyOf } from '../../src/client/payments/wallets.js';
 import { readKeyFile } from '../../src/consensus/private-key.js';
 import { seriousFaults } from './axe.js';
 import { openBrowser, visit } from './browser.js';
 import { button } from './lab-controls.js';
+import { Tab } from './tab.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
 import { expectBalances, expectPending, OPTIONS, POLL, result, row, submit } from './wallets.js';
 
@@ -38,6 +40,10 @@ async function save(page: Page, name: string, fileName: string): Promise<string>
 
 function openFile(page: Page, name: string, text: string): Promise<void> {
   return page.locator('.keys [type=file]').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
+}
+
+function storageOf(page: Page): Promise<string> {
+  return page.evaluate(() => JSON.stringify(localStorage));
 }
 
 /** The ways in which a request could spell the secret. */
@@ -103,11 +109,14 @@ it('makes a wallet that earns, pays and receives, and whose secret stays in the 
   await button(page, 'Forget…').click();
   await page.getByText('Without its key file, nobody can ever spend its coins.').waitFor();
   await button(page, 'Forget ./ada').click();
-  await page.getByText('This browser has no key of yours yet.').waitFor();
-  expect(await page.evaluate(() => JSON.stringify(localStorage))).not.toContain('PRIVATE');
+  await page.getByText(`This browser has no key of yours for ${one.url}.`).waitFor();
+  expect(await storageOf(page)).not.toContain('PRIVATE');
   await openFile(page, 'ada', secretText);
   await page.getByText('The wallet ./ada is ready.').waitFor();
   await expectBalances(page, './ada', ['50']);
+  expect(await storageOf(page)).not.toContain('PRIVATE');
+  await button(page, 'Keep it in this browser').click();
+  expect(await storageOf(page)).toContain('PRIVATE');
 
   const traffic = sent.join('\n');
   expect(traffic).toContain(walletKeyOf(publicText));
@@ -134,8 +143,34 @@ it('lists a wallet that the browser cannot store only after its saved file was o
   await openFile(page, 'notes.txt', 'hello');
   await page.getByText('notes.txt is not a complete Ed25519 key.').waitFor();
   await openFile(page, 'zoe', await save(page, 'Save the key file', 'zoe'));
-  await page.getByText('After a reload, open its file again.').waitFor();
+  await page.getByText('After a reload, you need its file.').waitFor();
   await expectBalances(page, './zoe', ['0']);
   expect(faults).toEqual([]);
+  await page.context().close();
+});
+
+it('minichain.html stores no key, and gives up one that 2.1 stored once its saved file was opened', async () => {
+  const { key, secretText } = newKeyFiles();
+  const item = [`wallet key ${key}`, JSON.stringify({ label: 'old', secretText })] as const;
+  const { page } = await Tab.open(browser, {
+    ...OPTIONS,
+    prepare: (target) => target.addInitScript(([name, value]) => localStorage.setItem(name, value), item),
+  });
+  await page.getByText('where other HTML files can read them').waitFor();
+  await button(page, 'Your keys').click();
+  expect(await seriousFaults(page)).toEqual([]);
+  expect(await save(page, 'Save the key file', 'old')).toBe(secretText);
+  expect(await storageOf(page)).toContain('PRIVATE');
+  await openFile(page, 'old', secretText);
+  await page.getByText('After a reload, you need its file.').waitFor();
+  await button(page, 'Close').click();
+  await page.getByText('This chain has no coins. Your keys are still here').waitFor();
+
+  await button(page, 'Play with coins').click();
+  await makeWallet(page, 'ada');
+  await page.locator('[data-own="./ada"]').getByRole('button', { name: 'Pay or mine with it' }).click();
+  await button(page, 'Mine for ./ada').click();
+  await expectBalances(page, './ada', ['50']);
+  expect(await storageOf(page)).not.toContain('PRIVATE');
   await page.context().close();
 });

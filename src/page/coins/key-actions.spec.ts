@@ -52,6 +52,16 @@ it('opens a file with a BOM and CRLF, and knows its key under another file name'
   expect(ownWallets.value).toMatchObject([{ name: './ada-1', secretText }]);
 });
 
+it('stores no key from a file, and says if a file has several', async () => {
+  const [{ key, secretText }, other] = [newKeyFiles(), newKeyFiles()];
+  expect(await open(secretText + other.secretText)).toEqual({
+    kind: 'error',
+    text: expect.stringContaining('2 different'),
+  });
+  await open(`My key:\n${secretText}`);
+  expect([ownWallets.value, Object.keys(storage)]).toMatchObject([[{ key, isStored: false }], []]);
+});
+
 it('keeps the letters of a file name such as Jürgen, also as macOS spells it', async () => {
   await open(newKeyFiles().secretText, 'Jürgen'.normalize('NFD'));
   expect(names()).toEqual(['./Jürgen']);

@@ -1,9 +1,10 @@
 // How a key gets into the browser: the reader makes a new one, or opens a file.
 import { keyFilesOf, newKeyFiles } from '../../client/payments/key-files.js';
-import { readKeyFile } from '../../consensus/private-key.js';
+import { findKeys, readKeyFile } from '../../consensus/private-key.js';
+import { IS_STORAGE_PRIVATE } from '../model/capabilities.js';
 import { t } from '../model/format.js';
 import { excerpt } from '../model/printable.js';
-import { holdKey, ownWalletLabelled, ownWalletOf, storeKey, type LabelledKey } from './own-wallets.js';
+import { forgetKey, holdKey, ownWalletLabelled, ownWalletOf, storeKey, type LabelledKey } from './own-wallets.js';
 
 export const MAX_LABEL_CHARS = 24;
 /** Far more than any key file, so that a film that was chosen by mistake is not read. */
@@ -26,7 +27,10 @@ export function makeWallet(typed: string): KeyOutcome {
   const namesake = ownWalletLabelled(label);
   if (namesake !== undefined) return failure(t('money.keys.taken', { name: namesake.name }));
   const made = { ...newKeyFiles(), label };
-  return storeKey(made) ? { kind: 'made', key: made.key } : { kind: 'unsaved', unsaved: made };
+  // The chain of minichain.html ends with the page too, so its keys need no storage.
+  if (!IS_STORAGE_PRIVATE) holdKey(made);
+  else if (!storeKey(made)) return { kind: 'unsaved', unsaved: made };
+  return { kind: 'made', key: made.key };
 }
 
 export async function openWallet(file: File): Promise<KeyOutcome> {
@@ -37,11 +41,15 @@ export async function openWallet(file: File): Promise<KeyOutcome> {
     .catch(() => undefined);
   if (text === undefined) return failure(t('money.keys.unreadable', shown));
   const read = readKeyFile(text);
+  const count = findKeys(text).length;
+  if (count > 1) return failure(t('money.keys.file.several', { ...shown, n: count }));
   if (read.kind !== 'private') return failure(t(`money.keys.file.${read.kind}`, shown));
   const files = keyFilesOf(read.key.seed);
   const known = ownWalletOf(files.key);
   const opened = { ...files, label: known?.label ?? (labelFrom(file.name) || FALLBACK_LABEL) };
-  if (!storeKey(opened)) holdKey(opened);
+  // The file proves that the key is saved, so it can leave a storage that others read.
+  if (!IS_STORAGE_PRIVATE) forgetKey(files.key);
+  holdKey(opened);
   return { kind: known === undefined ? 'opened' : 'known', key: files.key };
 }
 

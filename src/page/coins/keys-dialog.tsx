@@ -2,10 +2,11 @@
 import { signal } from '@preact/signals';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { IS_STORAGE_PRIVATE } from '../model/capabilities.js';
 import { t } from '../model/format.js';
 import { saveFile } from '../ui/download-link.jsx';
 import { makeWallet, MAX_LABEL_CHARS, openWallet, type KeyOutcome } from './key-actions.js';
-import { forgetKey, ownWalletOf, ownWallets, type LabelledKey, type OwnWallet } from './own-wallets.js';
+import { forgetKey, ownWalletOf, ownWallets, storeKey, type LabelledKey, type OwnWallet } from './own-wallets.js';
 import { edit } from './pay-form-state.js';
 import './keys-dialog.css';
 
@@ -15,11 +16,12 @@ const outcome = signal<KeyOutcome | undefined>(undefined);
 /** A new key that the browser cannot store. It outlasts other outcomes, such as that of opening a wrong file. */
 const unsaved = signal<LabelledKey | undefined>(undefined);
 
+function open(next: 'new' | 'list'): void {
+  outcome.value = undefined;
+  view.value = next;
+}
+
 export function KeyButtons(): JSX.Element {
-  const open = (next: 'new' | 'list'): void => {
-    outcome.value = undefined;
-    view.value = next;
-  };
   return (
     <span class="key-buttons">
       <button type="button" onClick={() => open('new')}>
@@ -32,18 +34,43 @@ export function KeyButtons(): JSX.Element {
   );
 }
 
-export function KeysDialog(): JSX.Element | null {
-  return view.value === 'closed' ? null : <Dialog />;
+interface ChainProps {
+  /** Whether the chain has coins, and so the panel of the wallets with its buttons and this dialog. */
+  readonly hasCoins: boolean;
 }
 
-function Dialog(): JSX.Element {
+/** Leads to the reader's keys on a chain without coins, and wherever others can read them. */
+export function KeysNote({ hasCoins }: ChainProps): JSX.Element {
+  const isExposed = !IS_STORAGE_PRIVATE && ownWallets.value.some(({ isStored }) => isStored);
+  return (
+    <>
+      {(isExposed || (!hasCoins && ownWallets.value.length > 0)) && (
+        <p class="keys-note">
+          <span class={isExposed ? 'error' : 'faint'}>
+            {t(isExposed ? 'money.keys.exposed' : 'money.keys.noCoins')}
+          </span>
+          <button type="button" onClick={() => open('list')}>
+            {t('money.keys.title')}
+          </button>
+        </p>
+      )}
+      {!hasCoins && <KeysDialog hasCoins={false} />}
+    </>
+  );
+}
+
+export function KeysDialog({ hasCoins }: ChainProps): JSX.Element | null {
+  return view.value === 'closed' ? null : <Dialog hasCoins={hasCoins} />;
+}
+
+function Dialog({ hasCoins }: ChainProps): JSX.Element {
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = (): void => dialog.current?.close();
   return (
     <dialog ref={dialog} class="keys" aria-labelledby="keys-title" onClose={() => (view.value = 'closed')}>
       <h2 id="keys-title">{t(view.value === 'new' ? 'money.keys.new' : 'money.keys.title')}</h2>
-      {view.value === 'new' ? <NameForm /> : <KeyList onUse={close} />}
+      {view.value === 'new' ? <NameForm /> : <KeyList onUse={hasCoins ? close : undefined} />}
       <Result />
       <div class="row">
         <OpenButton />
@@ -91,12 +118,19 @@ function NameForm(): JSX.Element {
   );
 }
 
-function KeyList({ onUse }: { readonly onUse: () => void }): JSX.Element {
+interface ListProps {
+  /** Undefined if the chain has no form for payments. */
+  readonly onUse: (() => void) | undefined;
+}
+
+function KeyList({ onUse }: ListProps): JSX.Element {
   const wallets = ownWallets.value;
   const waiting = unsaved.value;
   return (
     <>
-      {wallets.length === 0 && !waiting && <p>{t('money.keys.none')}</p>}
+      {wallets.length === 0 && !waiting && (
+        <p>{IS_STORAGE_PRIVATE ? t('money.keys.none', { address: window.origin }) : t('money.keys.noneInFile')}</p>
+      )}
       <ul>
         {waiting && (
           <li>
@@ -112,23 +146,24 @@ function KeyList({ onUse }: { readonly onUse: () => void }): JSX.Element {
           <Key key={wallet.key} wallet={wallet} onUse={onUse} />
         ))}
       </ul>
-      {wallets.some(({ isStored }) => isStored) && <p class="faint">{t('money.keys.kept', { address: address() })}</p>}
+      {wallets.length > 0 && <p class="faint">{t('money.keys.whereCoins')}</p>}
+      {IS_STORAGE_PRIVATE && wallets.some(({ isStored }) => isStored) && (
+        <p class="faint">{t('money.keys.kept', { address: window.origin })}</p>
+      )}
     </>
   );
 }
 
-/** Some browsers keep the storage of a page from the disk separately for each file. */
-function address(): string {
-  return location.protocol === 'file:' ? `file://${location.pathname}` : window.origin;
-}
-
-function Key({ wallet, onUse }: { readonly wallet: OwnWallet; readonly onUse: () => void }): JSX.Element {
+function Key({ wallet, onUse }: ListProps & { readonly wallet: OwnWallet }): JSX.Element {
   const { name, key, label, publicText, isStored } = wallet;
   const [isAsking, setIsAsking] = useState(false);
   const isNew = outcome.value?.kind === 'made' && outcome.value.key === key;
   const use = (): void => {
     edit('from', name);
-    onUse();
+    onUse?.();
+  };
+  const store = (): void => {
+    if (!storeKey(wallet)) report({ kind: 'error', text: t('money.keys.cannotStore') });
   };
   return (
     <li data-own={name}>
@@ -138,14 +173,22 @@ function Key({ wallet, onUse }: { readonly wallet: OwnWallet; readonly onUse: ()
       </p>
       {isNew && <p class="warning">{t('money.keys.made', { name, label })}</p>}
       {!isStored && <p class="warning">{t('money.keys.unstored')}</p>}
+      {isStored && !IS_STORAGE_PRIVATE && <p class="warning">{t('money.keys.exposedKey')}</p>}
       <div class="row">
         <SaveButton files={wallet} isUrgent={isNew} />
         <button type="button" onClick={() => saveFile(`${label}.pub`, [publicText])}>
           {t('money.keys.savePublic')}
         </button>
-        <button type="button" onClick={use}>
-          {t('money.keys.use')}
-        </button>
+        {onUse && (
+          <button type="button" onClick={use}>
+            {t('money.keys.use')}
+          </button>
+        )}
+        {!isStored && IS_STORAGE_PRIVATE && (
+          <button type="button" onClick={store}>
+            {t('money.keys.store')}
+          </button>
+        )}
         <button type="button" aria-expanded={isAsking} onClick={() => setIsAsking(!isAsking)}>
           {t('money.keys.forget')}
         </button>

@@ -1,10 +1,11 @@
 // The wallets whose secret keys this browser keeps. Each key has a storage item of its own, named after its public key,
 // so that two tabs never overwrite each other's keys.
-import { computed, signal } from '@preact/signals';
+import { computed, effect, signal } from '@preact/signals';
 import { keyFilesOf, type KeyFiles } from '../../client/payments/key-files.js';
 import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { readKeyFile } from '../../consensus/private-key.js';
 import { keep, recall } from '../language/kept.js';
+import { KEY_ITEM_PREFIX, keyItems, noteKeys } from '../model/key-items.js';
 
 export interface LabelledKey extends KeyFiles {
   /** Such as "ada". It is also the name of the key's file. */
@@ -22,12 +23,11 @@ export interface OwnWallet extends HeldKey {
 }
 
 export const OWN_PREFIX = './';
-const ITEM_PREFIX = 'wallet key ';
 const KEY_DIGITS_IN_NAME = 8;
 
 /** The browser's storage quota bounds this list. */
 const stored = signal(readStored());
-/** The keys from files that the reader has opened, and that the browser could not store. */
+/** The keys that only this page has. The reader bounds this list. */
 const unstored = signal<readonly HeldKey[]>([]);
 
 export const ownWallets = computed((): OwnWallet[] => {
@@ -35,6 +35,10 @@ export const ownWallets = computed((): OwnWallet[] => {
   return keys
     .map((held) => ({ ...held, name: nameAmong(keys, held) }))
     .toSorted((one, other) => one.name.localeCompare(other.name));
+});
+
+effect(() => {
+  if (ownWallets.value.length > 0) noteKeys();
 });
 
 // The browser sends this event to all other tabs of the address. Unit tests have no window.
@@ -56,18 +60,18 @@ export function ownWalletOf(key: string): OwnWallet | undefined {
 
 /** Returns false, and lists nothing, if the browser's storage is blocked or full. */
 export function storeKey({ key, label, secretText }: LabelledKey): boolean {
-  keep(ITEM_PREFIX + key, JSON.stringify({ label, secretText }));
+  keep(KEY_ITEM_PREFIX + key, JSON.stringify({ label, secretText }));
   stored.value = readStored();
   return stored.peek().some((held) => held.key === key);
 }
 
-/** Lists a key until the page closes. The reader must have its file. */
+/** Lists a key until the page closes. */
 export function holdKey(labelled: LabelledKey): void {
   unstored.value = [...unstored.peek().filter(({ key }) => key !== labelled.key), { ...labelled, isStored: false }];
 }
 
 export function forgetKey(key: string): void {
-  keep(ITEM_PREFIX + key, undefined);
+  keep(KEY_ITEM_PREFIX + key, undefined);
   stored.value = readStored();
   unstored.value = unstored.peek().filter((held) => held.key !== key);
 }
@@ -84,8 +88,7 @@ function isSame(one: string, other: string): boolean {
 
 /** An item that cannot be read is skipped, but never deleted. */
 function readStored(): readonly HeldKey[] {
-  const items = ignoringErrors(() => Object.keys(localStorage)) ?? [];
-  return items.filter((item) => item.startsWith(ITEM_PREFIX)).flatMap((item) => ignoringErrors(() => read(item)) ?? []);
+  return keyItems().flatMap((item) => ignoringErrors(() => read(item)) ?? []);
 }
 
 function read(item: string): HeldKey | undefined {

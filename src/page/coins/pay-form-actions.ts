@@ -1,7 +1,7 @@
 // What the buttons of the payment form do. Payments are signed here, and a node receives only the result.
 import type { PreparedPayment } from '../../client/payments/build-payment.js';
 import { mineBlocks } from '../../client/entries/mine.js';
-import { findSimilarWallet, isHighFee, isShortenedKey } from '../../client/payments/mistakes.js';
+import { findCheaperPayment, findSimilarWallet, isHighFee, isShortenedKey } from '../../client/payments/mistakes.js';
 import { DEFAULT_FEE_CENTS } from '../../client/payments/payments.js';
 import { parseWallet, shortKey, type WalletReading } from '../../client/payments/wallets.js';
 import { amountText } from '../model/amount.js';
@@ -81,7 +81,9 @@ export async function pay(node: NodeState, draft: Draft, isWarned: boolean): Pro
       { onRetry: stopIfSilent, force: true },
     );
     const isUnknown = !isWarned && (await isStranger(node.url, to.key));
+    const isRaise = !isWarned && (await hasCheaperPayment(node.url, order));
     if (isReplaced(node, orderText)) return REPLACED;
+    if (isRaise) return warning(order, t('money.pay.cheaperPending'));
     if (isUnknown) {
       const name = to.kind === 'practice' ? to.text : shortKey(to.key);
       return warning(order, t('money.pay.unknown', { name }));
@@ -160,6 +162,13 @@ async function isStranger(url: string, key: string): Promise<boolean> {
   if (hasName(key)) return false;
   const { isKnown, pendingCents } = await request(url, 'GET /wallets/:key', { params: { key }, query: { limit: 1 } });
   return !isKnown && pendingCents === 0;
+}
+
+async function hasCheaperPayment(url: string, { from, to, amountCents, feeCents }: Order): Promise<boolean> {
+  const cheaper = await findCheaperPayment({ recipientKey: to.key, amountCents, feeCents }, (cursor) =>
+    request(url, 'GET /wallets/:key/activity', { params: { key: from.key }, query: { cursor } }),
+  );
+  return cheaper !== undefined;
 }
 
 function doubtAbout(wallet: Wallet): string | undefined {

@@ -16,7 +16,7 @@ export function StageWallets(): JSX.Element {
         {t('money.wallet.skip')}
       </button>
       <Wallets buttons={<KeyButtons />} />
-      <KeysDialog />
+      <KeysDialog hasCoins />
     </div>
   );
 }

@@ -15,3 +15,6 @@ export const IS_CHAIN_KEPT_ON_RELOAD: boolean = true;
 
 /** The nodes keep mining while the page's tab is hidden. */
 export const CAN_NODES_MINE_UNSEEN: boolean = true;
+
+/** Only this page can read its storage. All HTML files on a disk share one, and so do all pages of a web host. */
+export const IS_STORAGE_PRIVATE: boolean = true;

@@ -1,7 +1,9 @@
-// A write of the page names the chain that it is meant for, and a node that runs another chain refuses it.
+// A write of the page names the chain that it is meant for, and a node that runs another chain refuses it. It also says
+// whether it belongs to a lesson, because any other write makes a lesson's chain the reader's.
 import { computed, signal } from '@preact/signals';
 import type { Fetch } from '../../client/http/http.js';
 import { GENESIS_HEADER } from '../../common/genesis-header.js';
+import { LESSON_HEADER } from '../../common/lesson-headers.js';
 import { home } from './node-states.js';
 import { plug } from './plug.js';
 
@@ -39,6 +41,20 @@ export const isChainChanging = computed(() => {
   return departures.value > 0 || isSwitching?.value === true || isChainStarting?.value === true;
 });
 
+const isLessonOpen = signal(false);
+
+export function setLessonOpen(isOpen: boolean): void {
+  isLessonOpen.value = isOpen;
+}
+
+/** A lesson's last requests may go out while it leaves its chain. The forms are disabled then. */
+const isWritingForLesson = computed(
+  () => isLessonOpen.value || departures.value > 0 || plug.value.isInSandbox?.value === true,
+);
+
+/** Whether what the reader posts now will be deleted with the chain of a lesson or of the sandbox. */
+export const isPracticeChain = computed(() => isWritingForLesson.value && plug.value.isLessonChain?.value === true);
+
 const respondedAtMs = new Map<string, number>();
 
 export function hasRespondedSince(node: string, ms: number): boolean {
@@ -48,11 +64,17 @@ export function hasRespondedSince(node: string, ms: number): boolean {
 /** Returns the `fetch` for requests to this node. With `genesis`, its writes name that chain. */
 export function fetchFor(node: string, genesis?: string, keepalive = false): Fetch {
   return async (url, init) => {
-    const isNamed = genesis !== undefined && init.method !== 'GET';
-    const headers = isNamed ? { ...init.headers, [GENESIS_HEADER]: genesis } : init.headers;
+    const headers = { ...init.headers, ...(init.method !== 'GET' && headersOfWrite(genesis)) };
     const response = await fetch(url, { ...init, headers, keepalive });
     // A relay responds with an error for a node that is silent.
     if (response.ok) respondedAtMs.set(node, performance.now());
     return response;
+  };
+}
+
+function headersOfWrite(genesis: string | undefined): Record<string, string> {
+  return {
+    ...(genesis !== undefined && { [GENESIS_HEADER]: genesis }),
+    ...(isWritingForLesson.peek() && { [LESSON_HEADER]: '1' }),
   };
 }

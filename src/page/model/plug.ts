@@ -20,8 +20,9 @@ interface Plug {
   readonly isSwitching: ReadonlySignal<boolean>;
   /** Whether the cluster says that it is moving the nodes to another chain. */
   readonly isChainStarting: ReadonlySignal<boolean>;
-  /** Whether the nodes run the chain of a lesson or of the sandbox, which will be deleted. */
-  readonly isPracticeChain: ReadonlySignal<boolean>;
+  /** Whether the nodes run the chain of a lesson or of the sandbox. */
+  readonly isLessonChain: ReadonlySignal<boolean>;
+  readonly isInSandbox: ReadonlySignal<boolean>;
   /** The blocks that each node says it has refused, by URL and oldest first. */
   readonly verdicts: ReadonlySignal<ReadonlyMap<string, readonly Verdict[]>>;
   /** Called when a node's verdicts may have changed. */
@@ -39,6 +40,5 @@ export function plugIn(parts: Partial<Plug>): void {
   ownPlug.value = parts;
 }
 
-export const isPracticeChain = computed(() => plug.value.isPracticeChain?.value === true);
 export const guests = computed(() => plug.value.guests?.value);
 export const hasClass = computed(() => guests.value !== undefined);

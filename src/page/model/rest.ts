@@ -4,6 +4,7 @@ import { whileResponding } from '../../client/lab/lab-absence.js';
 import { isTokenRefusal, MinichainError } from '../../client/minichain-error.js';
 import { pause } from '../../client/http/retry.js';
 import { requestOf, type AnswerOf, type InputOf, type Route } from '../../client/routes.js';
+import { checkMayPublish } from '../../common/text/may-publish.js';
 import { shellWord } from '../../common/text/shell-quote.js';
 import { locale, type TextName } from '../../common/text/texts.js';
 import { noteWrite } from './double-click.js';
@@ -165,7 +166,7 @@ interface SendOptions extends KeyOption {
  * Writes to a node, and asks the user for a missing or stronger token. Neither that dialog nor the request has a time
  * limit, because mining can take any time. Instead, the node must keep responding to health checks.
  * @throws MinichainError, with the code `timeout` if the node has stopped responding, or `other-chain` if it does not
- * run the chain that the write is meant for.
+ * run the chain that the write is meant for. An Error if the reader declines to post a private key.
  */
 export async function send<R extends Route>(
   node: string,
@@ -179,6 +180,7 @@ export async function send<R extends Route>(
   }: SendOptions = {},
 ): Promise<AnswerOf<R>> {
   const { method, path, body } = requestOf(route, input);
+  if (route === 'POST /blocks') checkMayPublish(JSON.stringify(body));
   // The chain may change while the token dialog is open.
   const fetch = fetchFor(node, meantGenesis(isBackground), keepalive);
   if (!isBackground) noteWrite();

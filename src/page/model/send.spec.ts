@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Status } from '../../client/answers.js';
 import { addTexts } from '../../common/text/texts.js';
 import { readLanguage } from '../language/language-folder.js';
-import { pinChain, unpinChain } from './meant-chain.js';
+import { pinChain, setLessonOpen, unpinChain } from './meant-chain.js';
 import { change, setServingUrl } from './node-states.js';
 import { MinichainError, reasonOf, send } from './rest.js';
 import { tokenQuestion } from './tokens.js';
@@ -42,6 +42,16 @@ it('a write names the pinned chain; without one, only a foreground write names t
   unpinChain();
   expect(await send(url, 'POST /lab/check', {}, { isBackground: true })).toEqual({});
   expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ named: 'second' });
+});
+
+it("a write is marked as a lesson's only while the lesson is open", async () => {
+  const url = await serve(({ headers }, response) =>
+    response.end(JSON.stringify({ isMarked: 'minichain-lesson' in headers })),
+  );
+  setLessonOpen(true);
+  expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ isMarked: true });
+  setLessonOpen(false);
+  expect(await send(url, 'POST /mine', ONE_BLOCK)).toEqual({ isMarked: false });
 });
 
 it.each([

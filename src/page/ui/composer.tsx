@@ -1,15 +1,14 @@
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { JSX } from 'preact';
-import type { Acknowledgement } from '../../client/answers.js';
 import { ARE_NODES_REACHABLE } from '../model/capabilities.js';
 import { showsDetails } from '../model/details.js';
 import { followEntry } from '../model/follow.js';
 import { t } from '../model/format.js';
-import { isChainChanging, shownGenesis } from '../model/meant-chain.js';
+import { isChainChanging, isPracticeChain, shownGenesis } from '../model/meant-chain.js';
 import { home, homeUrl, nodes } from '../model/network.js';
-import { isPracticeChain } from '../model/plug.js';
-import { curlLine, reasonOf, send } from '../model/rest.js';
+import { postEntry } from '../model/post-entry.js';
+import { curlLine, reasonOf } from '../model/rest.js';
 import { useAloneNote } from './alone-note.jsx';
 import { beginRequest, ChainNote, onOtherChain } from './chain-note.jsx';
 import { CurlLine } from './panel.jsx';
@@ -76,8 +75,7 @@ export function Composer({ hasTitle }: { readonly hasTitle: boolean }): JSX.Elem
     setError('');
     setAcceptedBy(undefined);
     try {
-      const { id } = (await send(url, 'POST /blocks', { body: { data: text } })) as Acknowledgement;
-      followEntry(id, text);
+      followEntry(await postEntry(url, text), text);
       setAcceptedBy(nodeId);
     } catch (refusal) {
       if (noteFailure()) setError(aboutNode(nodeId, reasonOf(refusal)));

@@ -10,7 +10,13 @@ import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
 import { commandFor } from '../lab/page/send-calls.js';
 import { announce } from '../../page/model/announce.js';
 import { t } from '../../page/model/format.js';
-import { hasLeftPinnedChain, pinChain, unpinChain, whileLeavingChain } from '../../page/model/meant-chain.js';
+import {
+  hasLeftPinnedChain,
+  pinChain,
+  setLessonOpen,
+  unpinChain,
+  whileLeavingChain,
+} from '../../page/model/meant-chain.js';
 import { chainAhead, finalBlock, home, homeUrl, nodes } from '../../page/model/network.js';
 import { dropOldNews } from '../../page/model/reorgs.js';
 import { closeReplay, replay } from '../../page/model/replay.js';
@@ -86,6 +92,7 @@ const turns = taskQueue();
 export function begin(course: Course, number: number): void {
   running.abort();
   running = new AbortController();
+  setLessonOpen(true);
   tolerateChanges();
   const chapter = course.chapters[number - 1]!;
   ownLesson.value = {
@@ -121,6 +128,7 @@ export function end({ chain }: Course): void {
     await releaseLab();
   });
   if (currentChain.peek()?.lesson !== undefined) void whileLeavingChain(left);
+  setLessonOpen(false);
   ownLesson.value = undefined;
 }
 

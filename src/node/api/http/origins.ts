@@ -1,5 +1,6 @@
 import type { FastifyAdapter } from '@nestjs/platform-fastify';
 import { GENESIS_HEADER } from '../../../common/genesis-header.js';
+import { LESSON_HEADER } from '../../../common/lesson-headers.js';
 import { isLoopback, withoutBrackets } from '../../base/config/address.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { LAST_EVENT_HEADER } from './last-event.js';
@@ -43,6 +44,7 @@ export function shareWithOrigins(adapter: FastifyAdapter, origins: readonly stri
       'Idempotency-Key',
       'Last-Event-ID',
       GENESIS_HEADER,
+      LESSON_HEADER,
     ],
     exposedHeaders: ['Retry-After', LAST_EVENT_HEADER, GENESIS_HEADER],
     maxAge: 600,

@@ -4,6 +4,7 @@ import { signal } from '@preact/signals';
 import { useRef } from 'preact/hooks';
 import type { JSX } from 'preact';
 import type { Cheat, CheatVerdict } from '../../../client/answers.js';
+import { checkMayPublish } from '../../../common/text/may-publish.js';
 import type { Block } from '../../../consensus/block.js';
 import { t } from '../../../page/model/format.js';
 import { homeUrl } from '../../../page/model/network.js';
@@ -61,6 +62,7 @@ async function sendOne(branch: Branch, what: Attempt['what'], block: Block): Pro
   const { edited } = branch;
   const report = (progress: Progress): void => void (latest.value = { edited, what, ...progress });
   try {
+    checkMayPublish(branch.text.peek());
     report({ state: 'sending', height: branch.past.firstHeight });
     const cheat = await announceBlock(cheater(), block);
     report({ state: 'judged', cheat });
@@ -83,6 +85,7 @@ export async function publish(branch: Branch): Promise<boolean> {
   let cheat: Cheat | undefined;
   branch.isLocked.value = true;
   try {
+    checkMayPublish(branch.text.peek());
     for (let index = 0; ; index++) {
       const isMiningDue = index === 0 || index === branch.blocks.value.length;
       if (isMiningDue && !(await branch.mineAhead())) break;

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { JSX } from 'preact';
+import { checkMayPublish } from '../../../common/text/may-publish.js';
 import { t } from '../../../common/text/texts.js';
 import { showNotice, write } from './room.js';
 
@@ -9,6 +10,7 @@ export function Composer(): JSX.Element {
   const submit = async (): Promise<void> => {
     setBusy(true);
     try {
+      checkMayPublish(text);
       await write(text);
       setText('');
       showNotice(t('phone.sent'));
