@@ -186,6 +186,21 @@ describeWithEngine("Compose's service lab", () => {
     await lab.expectOnChain('minichain');
   });
 
+  it("finds a lesson's chain kept that was written to while it was down", async () => {
+    const lab = await Lab.up('owner', 'node1 node2 node3 lab');
+    await fetch(`${lab.project.url('node1')}/lab/new-chain`, { method: 'POST', body: '{"forLesson":true}' });
+    await expect.poll(() => lab.minichain('lab chains --json'), POLL).not.toMatch(/"isStarting": ?true/);
+    const name = await lab.chain();
+    await lab.compose('kill lab');
+    await expect.poll(async () => (await lab.project.get<LabView>('node1', '/lab')).isLabDown, POLL).toBe(true);
+    expect(await lab.minichain('submit mine 2>&1')).toContain('It is now yours');
+    await lab.compose('up -d --wait lab');
+    const { chains } = await lab.project.get<LabView>('node1', '/lab');
+    expect(chains?.find((chain) => chain.name === name)).toEqual(
+      expect.not.objectContaining({ lesson: expect.anything() }),
+    );
+  });
+
   it('becomes healthy although the nodes have their lab off', async () => {
     const project = await ComposeProject.create('off');
     await project.run('MINICHAIN_LAB_ENABLED=false docker compose up -d --wait node1 lab');

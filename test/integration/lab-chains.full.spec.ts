@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { NetworkView } from '../../src/node/core/chain/rest/chain-schemas.js';
@@ -73,10 +73,27 @@ it('if a node cannot start on a chain, all nodes switch back and the log explain
   writeFileSync(join(chainDirectory, 'node-2'), 'in the way of its data');
   const { code, text } = await cluster.command(1, 'lab', 'chain', 'broken');
   expect([code, text]).toEqual([1, expect.stringContaining(`so the nodes are back on ${made.name}`)]);
+  expect(text).toMatch(/node-2 has ended \(exit code 1\): .*node-2/);
   await cluster.agree(made.tip, ...ALL);
   const reason = /back on the chain lab-.*node-2 has ended \(exit code 1\): .*node-2/;
   await waitFor('the log says why', () => reason.test(cluster.output));
   rmSync(chainDirectory, { recursive: true });
+});
+
+it('the command learns the cause from another node if its own cannot come back', async () => {
+  const chainDirectory = join(directory.path, 'chains', 'broken');
+  mkdirSync(chainDirectory);
+  writeFileSync(join(chainDirectory, 'chain.toml'), '[network]\nname = "broken"\n');
+  writeFileSync(join(chainDirectory, 'node-1'), 'in the way of its data');
+  const keyFile = join(directory.path, 'chains', made.name, 'node-1', 'node.key');
+  const key = readFileSync(keyFile);
+  writeFileSync(keyFile, 'damaged');
+  const { code, text } = await cluster.command(1, 'lab', 'chain', 'broken');
+  expect([code, text]).toEqual([1, expect.stringMatching(/could not start.*\n +node-1 has ended/)]);
+  expect((await cluster.lab(2)).cluster?.nodes[0]?.state).toBe('ended');
+  writeFileSync(keyFile, key);
+  rmSync(chainDirectory, { recursive: true });
+  await cluster.post(2, '/lab/nodes/node-1/start');
 });
 
 it('Ctrl-C during a switch stops the cluster, and the next start opens the first chain and lists the others', async () => {

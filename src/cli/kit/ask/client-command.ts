@@ -93,7 +93,8 @@ export function candidatesOf(options: ClientOptions, terminal: Terminal): NodeCl
  * Like `clientOf`, but ignores --node.
  * @throws CliError (usage)
  */
-export function clientAtUrl(options: ClientOptions, { env, stderr }: Terminal): NodeClient {
+export function clientAtUrl(options: ClientOptions, terminal: Terminal): NodeClient {
+  const { env, stderr } = terminal;
   const lowerCase = Object.keys(env).find(
     (name) => /^minichain_(url|token|ca)$/i.test(name) && !(name.toUpperCase() in env),
   );
@@ -110,7 +111,22 @@ export function clientAtUrl(options: ClientOptions, { env, stderr }: Terminal): 
   const token = (options.token ?? fromEnv)?.trim();
   const trust = ownCert === undefined || options.ca !== undefined ? trustOf(options, env) : trustOwnNode(ownCert);
   const onWarning = (warning: string): void => void stderr.write(`minichain: warning: ${warning}\n`);
-  return new NodeClient(address, { token, trust, onWarning, published: publishedUrls(env) });
+  const onLessonChain = lessonChainNote(options, terminal);
+  return new NodeClient(address, { token, trust, onWarning, onLessonChain, published: publishedUrls(env) });
+}
+
+/** Returns a function that says, once, on which chain the command has written, and how to leave it. */
+function lessonChainNote(options: ClientOptions, terminal: Terminal): (earlier: string) => void {
+  let isSaid = false;
+  return (earlier) => {
+    if (isSaid) return;
+    isSaid = true;
+    const wayBack = earlier === '' ? 'lab chains' : `lab chain ${shellWord(printable(earlier))}`;
+    terminal.stderr.write(
+      'minichain: a lesson or "Play with coins" started this chain. It is now yours,\n' +
+        `and is kept. The way back to your earlier chain:\n${commandOf(wayBack, options, terminal)}\n`,
+    );
+  };
 }
 
 /** Returns the address of the node whose settings are in the environment, or else that of a cluster's first node. */

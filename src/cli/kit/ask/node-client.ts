@@ -8,6 +8,7 @@ import { nodeFetch, type Trust } from '../../../client/http/node-fetch.js';
 import { parseUrl } from '../../../client/http/node-url.js';
 import type { AnswerOf, InputOf, Route } from '../../../client/routes.js';
 import { isName } from '../../../node/base/config/node-id.js';
+import { EARLIER_CHAIN_HEADER } from '../../../common/lesson-headers.js';
 import { CliError, EXIT, type ExitCode } from '../exit.js';
 import { sendThrough, type PublishedUrl } from '../compose/cli-service.js';
 import { printable } from '../output/format.js';
@@ -37,6 +38,8 @@ interface NodeAccess {
   readonly trust?: Trust | undefined;
   readonly published?: readonly PublishedUrl[];
   readonly onWarning?: (warning: string) => void;
+  /** Is called if a write has gone to a chain that a lesson started. `earlier` is empty if it is unknown. */
+  readonly onLessonChain?: (earlier: string) => void;
   /** Replaces the usual advice if the node wants a token. */
   readonly tokenHint?: string;
 }
@@ -152,9 +155,12 @@ export class NodeClient {
     yield* this.#api.events(options);
   }
 
-  #fetch(address: string, init: Parameters<typeof nodeFetch>[1]): ReturnType<Fetch> {
-    const { trust, published = [] } = this.#access;
-    return sendThrough(published, address, (reachable) => nodeFetch(reachable, init, trust));
+  async #fetch(address: string, init: Parameters<typeof nodeFetch>[1]): ReturnType<Fetch> {
+    const { trust, published = [], onLessonChain } = this.#access;
+    const answer = await sendThrough(published, address, (reachable) => nodeFetch(reachable, init, trust));
+    const earlier = answer.headers.get(EARLIER_CHAIN_HEADER);
+    if (earlier !== null) onLessonChain?.(earlier);
+    return answer;
   }
 
   /** @throws CliError */
@@ -219,7 +225,8 @@ function refusal(error: MinichainError, detail: string, tokenHint: string, prefi
   if (code === 'node-unreachable') return new NodeBusyError(detail, ': start that node', EXIT.unreachable);
   const message = `${prefix}${detail} (${facts.join(', ')})`;
   if (isTransient) {
-    const hint = retryAfterMs > 0 ? `; try again in ${Math.ceil(retryAfterMs / 1_000)} s` : '';
+    const hint =
+      retryAfterMs > 0 && !detail.includes('try again') ? `; try again in ${Math.ceil(retryAfterMs / 1_000)} s` : '';
     return new NodeBusyError(message, hint, EXIT.failed);
   }
   if (status === 401) return new CliError(`${message}; ${tokenHint}`, EXIT.failed);

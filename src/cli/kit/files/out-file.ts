@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { makeDirectory } from '../../../common/files/make-directory.js';
-import { renameDurably } from '../../../common/files/sync-file.js';
+import { renameDurably, syncEntry } from '../../../common/files/sync-file.js';
 import { usablePath } from '../../../common/files/usable-path.js';
 import { CliError, EXIT } from '../exit.js';
 import { printable } from '../output/format.js';
@@ -34,6 +34,7 @@ const REASONS: Readonly<Record<string, string>> = {
   ENOSPC: 'no space is left there',
   ENOTDIR: 'a part of its path is not a directory',
   EROFS: 'that is a read-only file system',
+  SQLITE_FULL: 'no space is left there',
 };
 /**
  * Matches the paths of file descriptors that are already open. Writes to these paths append, because the descriptor may
@@ -196,4 +197,10 @@ export function makeTemporaryDirectory(): string {
 export function unwritable(path: string, error: unknown): CliError {
   const { code = (error as Error).message } = error as NodeJS.ErrnoException;
   return new CliError(`cannot write ${printable(path)}: ${REASONS[code] ?? code}`, EXIT.failed);
+}
+
+/** Deletes a file, so that not even a power cut brings it back. */
+export function removeDurably(path: string): void {
+  rmSync(path, { force: true });
+  syncEntry(path);
 }

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { ClusterChain, ClusterRequest } from '../../lab/in-node/cluster-port.js';
+import { keepLessonChain } from '../../lab/chain-folder.js';
 import type { Cluster } from '../cluster.js';
 import { ClusterRefusal, chainChanging, classRunning } from '../cluster-refusal.js';
 import { KeptChains, type Chain } from './kept-chains.js';
@@ -55,6 +56,8 @@ export class ChainChange {
   #chosen: string | undefined;
   /** The folders of added nodes whose handover failed in the change that was requested last. */
   #keptFolders: readonly string[] = [];
+  /** Why the change that was requested last has failed. */
+  #problem: string | undefined;
 
   constructor(cluster: Cluster, hooks: Hooks) {
     this.#cluster = cluster;
@@ -96,6 +99,7 @@ export class ChainChange {
       coins: rules.coins,
       outbound: rules.outbound,
       lesson: isForLesson ? { returnsTo: this.#chainOrFirst(this.#beforeLesson).name } : undefined,
+      whyReturned: name === this.#current.name ? this.#problem : undefined,
       keptFolders: name === this.#current.name && this.#keptFolders.length > 0 ? this.#keptFolders : undefined,
     }));
   }
@@ -113,6 +117,7 @@ export class ChainChange {
       ? this.#kept.create(request.rules, { isForLesson: request.forLesson === true })
       : this.#find(request.name);
     this.#keptFolders = [];
+    this.#problem = undefined;
     if (to.name === this.#current.name) {
       this.#choose(to);
       return this.#hooks.changed();
@@ -146,6 +151,7 @@ export class ChainChange {
     });
     await (problem === undefined ? this.#arrive(change) : untilUpOrDown(this.#cluster, nodeIds));
     this.#change = undefined;
+    this.#problem = problem;
     this.#hooks.changed();
     const kept = this.#keptFolders;
     const note = kept.length === 0 ? '' : `; kept ${kept.join(', ')}, whose handover has failed`;
@@ -155,6 +161,21 @@ export class ChainChange {
     await this.#hooks.announce(
       `The nodes are back on the chain ${from.name}, since ${to.name} could not start: ${problem}${keeping}`,
     );
+  }
+
+  /** Makes a lesson's chain the user's. The chain before the lesson is then offered as the way back. */
+  keep(name: string): void {
+    const chain = this.#chains.find((candidate) => candidate.name === name);
+    if (chain?.directory === undefined || !chain.isForLesson) return;
+    keepLessonChain(chain.directory);
+    this.#chains = this.#kept.read();
+    if (name === this.#current.name) {
+      this.#chosen = this.#chainOrFirst(this.#beforeLesson).name;
+      this.#beforeLesson = name;
+      this.#kept.noteLast(chain);
+      this.#record();
+    }
+    void this.#hooks.announce(`The chain ${name} is kept, because you have written to it`);
   }
 
   /** Returns the configured nodes among those that were running, or all of them if only added nodes were. */

@@ -6,6 +6,7 @@ import type { CoinRules } from '../../../consensus/coins/money.js';
 import { paramsOf } from '../../../node/base/config/consensus-params.js';
 import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
+import { CHAIN_FILE, LESSON_FILE } from '../../lab/chain-folder.js';
 import type { LabRules } from '../../lab/in-node/cluster-port.js';
 import { SETTINGS } from '../../../node/base/config/schema.js';
 import { makeOutDirectory, writeOut } from '../../../cli/kit/files/out-file.js';
@@ -17,11 +18,8 @@ const RULES = ['difficulty', 'retargetInterval', 'targetSpacingSeconds', 'maxBlo
 const RULE_SETTINGS = RULES.map((property) =>
   SETTINGS.find((setting) => setting.section === 'blockchain' && setting.property === property)!,
 );
-const FILE = 'chain.toml';
 /** Only a sparse chain has this file. It holds `max_outbound`, which is no rule of the network. */
 const SPARSE_FILE = 'sparse.toml';
-/** The presence of this file marks a chain as the lesson's. */
-const LESSON_FILE = 'lesson.txt';
 const LESSON_NOTE =
   'A lesson or "Play with coins" deletes this chain when it starts another. Delete this file to keep the chain.\n';
 
@@ -75,7 +73,7 @@ export class KeptChains {
     const directories = this.#parents
       .flatMap((parent) => this.#namesIn(parent).map((name) => join(parent, name)))
       .toSorted((a, b) => basename(a).localeCompare(basename(b)))
-      .filter((directory) => existsSync(join(directory, FILE)));
+      .filter((directory) => existsSync(join(directory, CHAIN_FILE)));
     return [this.first, ...directories.flatMap((directory) => this.#readOne(directory) ?? [])];
   }
 
@@ -93,7 +91,7 @@ export class KeptChains {
       if (rules.outbound !== undefined) {
         writeOut(join(directory, SPARSE_FILE), `[network]\nmax_outbound = ${rules.outbound}\n`);
       }
-      writeOut(join(directory, FILE), fileOf(chain));
+      writeOut(join(directory, CHAIN_FILE), fileOf(chain));
     } catch (error) {
       this.remove(chain);
       throw error;
@@ -159,7 +157,7 @@ export class KeptChains {
       }),
     );
     const planned = rules.outbound === undefined ? nodes : withOutbound(nodes, rules.outbound);
-    return planned.map((node) => ({ ...node, chainFile: join(directory, FILE) }));
+    return planned.map((node) => ({ ...node, chainFile: join(directory, CHAIN_FILE) }));
   }
 
   #namesIn(parent: string): string[] {
@@ -174,7 +172,7 @@ export class KeptChains {
 
   #readOne(directory: string): Chain | undefined {
     try {
-      const { name, rules } = chainOf(readSettings(join(directory, FILE)));
+      const { name, rules } = chainOf(readSettings(join(directory, CHAIN_FILE)));
       const sparse = join(directory, SPARSE_FILE);
       const outbound = existsSync(sparse) ? readSettings(sparse).network.maxOutbound : undefined;
       return { name, rules: { ...rules, outbound }, directory, isForLesson: existsSync(join(directory, LESSON_FILE)) };
@@ -198,11 +196,6 @@ export class KeptChains {
       if (!this.#parents.some((parent) => existsSync(join(parent, name)))) return name;
     }
   }
-}
-
-/** Reports whether this directory has a chain of the lab that is not a lesson's. */
-export function isKeptChain(directory: string): boolean {
-  return existsSync(join(directory, FILE)) && !existsSync(join(directory, LESSON_FILE));
 }
 
 /** @throws ConfigError */

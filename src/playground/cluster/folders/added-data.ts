@@ -8,7 +8,7 @@ import { paramsOf } from '../../../node/base/config/consensus-params.js';
 import { parseConfig } from '../../../node/base/config/load-config.js';
 import type { OwnFolder } from './data-folders.js';
 import { ruleVariables } from '../plan/differing-rules.js';
-import { isKeptChain } from '../chains/kept-chains.js';
+import { isKeptChain } from '../../lab/chain-folder.js';
 import type { PlannedNode } from '../plan/plan-cluster.js';
 
 const PREFIX = 'added-';

@@ -43,5 +43,7 @@ export const writeOut: typeof outFile.writeOut = (path, content) => {
   files.set(resolve(path), typeof content === 'string' ? Buffer.from(content) : content);
 };
 
+export const removeDurably: typeof outFile.removeDurably = (path) => rmSync(path);
+
 /** A directory exists as soon as it has a file. */
 export const makeOutDirectory: typeof outFile.makeOutDirectory = () => undefined;
