@@ -56,7 +56,8 @@ function problemsOf(issue: z.core.$ZodIssue, known: readonly string[]): Problem[
   const key = issue.path.length === 0 ? undefined : String(issue.path[0]);
   if (issue.code === 'custom') return [{ key, text: issue.message }];
   if (issue.code === 'invalid_key') return issue.issues.map(({ message }) => ({ key, text: message }));
-  const got = issue.input === undefined ? 'and is missing' : `got ${shown(issue.input)}`;
+  const value = issue.code === 'too_big' && Array.isArray(issue.input) ? issue.input.length : issue.input;
+  const got = value === undefined ? 'and is missing' : `got ${shown(value)}`;
   return [{ key, text: `${issue.message}, ${got}` }];
 }
 

@@ -44,6 +44,8 @@ describe('POST /blocks', () => {
     ['a lone high surrogate', '{"data":"a\\ud83d"}', 400, 'bad-txn-data-encoding', /lone surrogate/],
     ['a lone low surrogate', '{"data":"\\ude00b"}', 400, 'bad-txn-data-encoding', /lone surrogate/],
     ['a word', '{"data": hello}', 400, 'invalid-json', /Unexpected token 'h', "\{"data": hello\}"/],
+    ['a body from PowerShell', '{data:my first entry}', 400, 'invalid-json', /a shell has probably/],
+    ['a body from cmd', "'{data:hello}'", 400, 'invalid-json', /a shell has probably/],
     ['an unclosed object', '{"data":"x"', 400, 'invalid-json', /position 11 \(line 1 column 12\)/],
     ['two values', '{"data":"x"}{"data":"y"}', 400, 'invalid-json', /position 12/],
     ['a raw line break', '{"data":"a\nb"}', 400, 'invalid-json', /control character .*line 1 column 11/],

@@ -89,10 +89,22 @@ export function parseJson(body: Uint8Array): unknown {
   try {
     parsed = JSON.parse(text);
   } catch (error) {
-    throw new HttpProblem(400, 'invalid-json', `the body is not valid JSON: ${(error as Error).message}`);
+    throw new HttpProblem(
+      400,
+      'invalid-json',
+      `the body is not valid JSON: ${(error as Error).message}${shellHint(text)}`,
+    );
   }
   checkKeys(text, parsed);
   return parsed;
+}
+
+/** Windows PowerShell removes an argument's double quotes, and cmd keeps its single ones. */
+function shellHint(text: string): string {
+  const hasLostQuotes = /^\s*(\{\s*\w+\s*:|')/.test(text);
+  return hasLostQuotes
+    ? '; a shell has probably changed its quotes, so save the JSON in a file, and send that with curl -d "@FILE"'
+    : '';
 }
 
 /** Matches an object key in JSON text. It cannot match inside a string value, because every quote there is escaped. */
