@@ -193,12 +193,13 @@ describeWithEngine("Compose's service lab", () => {
     const name = await lab.chain();
     await lab.compose('kill lab');
     await expect.poll(async () => (await lab.project.get<LabView>('node1', '/lab')).isLabDown, POLL).toBe(true);
-    expect(await lab.minichain('submit mine 2>&1')).toContain('It is now yours');
+    for (const text of ['mine', 'too']) expect(await lab.minichain(`submit ${text} 2>&1`)).toContain('It is now yours');
     await lab.compose('up -d --wait lab');
     const { chains } = await lab.project.get<LabView>('node1', '/lab');
-    expect(chains?.find((chain) => chain.name === name)).toEqual(
-      expect.not.objectContaining({ lesson: expect.anything() }),
-    );
+    expect(chains?.map((chain) => [chain.name, chain.lesson, chain.wasLast])).toEqual([
+      ['minichain', undefined, true],
+      [name, undefined, undefined],
+    ]);
   });
 
   it('becomes healthy although the nodes have their lab off', async () => {

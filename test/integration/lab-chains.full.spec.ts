@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import type { NetworkView } from '../../src/node/core/chain/rest/chain-schemas.js';
 import type { Status } from '../../src/node/api/ops/status-schemas.js';
 import { ClusterProcess } from '../support/cluster-process.js';
@@ -109,4 +109,16 @@ it('Ctrl-C during a switch stops the cluster, and the next start opens the first
   expect((await cluster.lab(1)).chains!.map(({ name }) => name)).toEqual(['minichain', ...names.toSorted()]);
   await cluster.command(1, 'lab', 'chain', made.name);
   await cluster.agree(made.tip, ...ALL);
+});
+
+it('the command notices that the cluster has ended in the middle of a switch', async () => {
+  const ending = await ClusterProcess.startTemporary();
+  onTestFinished(async () => void (await ending.stop()));
+  const switching = ending.command(1, 'lab', 'new-chain');
+  await waitFor('the nodes stop', () => ending.output.includes('All nodes stop'));
+  await ending.stop();
+  // Only the time limit of the poll, which is below the command's, shows that the command has not just waited.
+  let text = '';
+  void switching.then((result) => (text = result.text));
+  await expect.poll(() => text).toContain('no node has come back');
 });

@@ -159,7 +159,7 @@ export class NodeClient {
     const { trust, published = [], onLessonChain } = this.#access;
     const answer = await sendThrough(published, address, (reachable) => nodeFetch(reachable, init, trust));
     const earlier = answer.headers.get(EARLIER_CHAIN_HEADER);
-    if (earlier !== null) onLessonChain?.(earlier);
+    if (answer.status < 300 && earlier !== null) onLessonChain?.(earlier);
     return answer;
   }
 

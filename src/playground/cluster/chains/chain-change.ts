@@ -71,8 +71,10 @@ export class ChainChange {
     this.#chains = this.#kept.read();
     const recorded = cluster.containers?.recordedChain;
     this.#current = this.#chainOrFirst(recorded?.name);
-    this.#beforeLesson = this.#current.isForLesson ? (recorded?.beforeLesson ?? '') : this.#current.name;
+    this.#beforeLesson = this.#chainOrFirst(recorded?.beforeLesson).name;
     this.#chosen = this.#kept.readLast();
+    // A node has given the lesson's chain to the user while Compose's lab was down.
+    if (!this.#current.isForLesson && this.#current.name !== this.#beforeLesson) this.#stayOnCurrent();
     cluster.replan(this.#kept.plan(this.#current));
     this.#record();
   }
@@ -163,19 +165,24 @@ export class ChainChange {
     );
   }
 
-  /** Makes a lesson's chain the user's. The chain before the lesson is then offered as the way back. */
+  /** Makes a lesson's chain the user's. */
   keep(name: string): void {
     const chain = this.#chains.find((candidate) => candidate.name === name);
     if (chain?.directory === undefined || !chain.isForLesson) return;
     keepLessonChain(chain.directory);
     this.#chains = this.#kept.read();
     if (name === this.#current.name) {
-      this.#chosen = this.#chainOrFirst(this.#beforeLesson).name;
-      this.#beforeLesson = name;
-      this.#kept.noteLast(chain);
+      this.#stayOnCurrent();
       this.#record();
     }
-    void this.#hooks.announce(`The chain ${name} is kept, because you have written to it`);
+    void this.#hooks.announce(`The chain ${name} is now yours, and no lesson deletes it`);
+  }
+
+  /** Makes the current chain the one to which lessons return, and offers the former one as the way back. */
+  #stayOnCurrent(): void {
+    this.#chosen = this.#chainOrFirst(this.#beforeLesson).name;
+    this.#beforeLesson = this.#current.name;
+    this.#kept.noteLast(this.#current);
   }
 
   /** Returns the configured nodes among those that were running, or all of them if only added nodes were. */

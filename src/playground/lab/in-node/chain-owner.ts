@@ -16,6 +16,8 @@ import { LabNetwork } from './lab-network.js';
  */
 @Injectable()
 export class ChainOwner {
+  #hasKeptAlone = false;
+
   constructor(
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
     @Inject(HTTP_SERVER) { adapter }: HttpServer,
@@ -36,8 +38,11 @@ export class ChainOwner {
   async #giveToUser(): Promise<string | undefined> {
     const { network, node } = this.config;
     const own = this.cluster?.state?.chains.find(({ name }) => name === network.name);
-    // Compose's lab is down, and will read the folder again when it starts.
-    if (own === undefined) return keepLessonChain(dirname(node.dataDir)) ? '' : undefined;
+    if (own === undefined) {
+      // Compose's lab is down, and will read the folder again when it starts.
+      this.#hasKeptAlone ||= keepLessonChain(dirname(node.dataDir));
+      return this.#hasKeptAlone ? '' : undefined;
+    }
     if (own.lesson !== undefined) await this.network.request({ kind: 'keep-chain', name: own.name });
     return own.isFirst ? undefined : this.cluster?.state?.chains.find(({ wasLast }) => wasLast)?.name;
   }
