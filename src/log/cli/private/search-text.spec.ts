@@ -39,10 +39,11 @@ describe.each([
   const xml = (more = ''): string => `<LogoutRequest ID="_4f1c">${more}<NameID>Ada</NameID></LogoutRequest>`;
   const kindOf = (text: string, containing = 'Ada'): string => searchText({ text }, { containing }).kind;
 
-  it('is searched in a query and after a path', () => {
+  it('is searched in a query and after a path or a prefix', () => {
     const query = `GET /slo?SAMLRequest=${encodeURIComponent(pack(xml()).toString('base64'))} 302`;
     expect([kindOf(query), kindOf(query, 'Zoë')]).toEqual(['match', 'none']);
-    expect(kindOf(`GET /view/page/${pack(xml()).toString('base64url')} 200`)).toBe('match');
+    for (const prefix of ['GET /view/page/', 'Cookie: sess_'])
+      expect(kindOf(prefix + pack(xml()).toString('base64url'))).toBe('match');
   });
 
   it('is searched although it is longer than a token', () => {

@@ -22,7 +22,8 @@ const MIN_UNMISTAKABLE_BYTES = 7;
 // oxlint-disable-next-line no-control-regex
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 const BASE64 = /(?<![\w+/-])[\w+/-]{8}[\w+/-]*/g;
-/** Compressed data must be read from its first byte, which may follow a path of this length. */
+/** The last character of a path, or of a short prefix such as sess_. Compressed data must be read from its start. */
+const PREFIX_END = /\/|(?<=^.{0,11})[_-]/g;
 const MAX_PREFIX_CHARS = 64;
 const BASE64_LINE_BREAK = /\r?\n(?<=[\w+/]{60}\r?\n)/g;
 /** Random bytes practically never have so many printable characters in a row around the text. */
@@ -211,9 +212,9 @@ function alignmentsOf(run: string): Buffer[] {
   return [0, 1, 2, 3].map((start) => Buffer.from(run.slice(start), 'base64'));
 }
 
-/** Decodes a run from its start, and from each slash that may end a path. */
+/** Decodes a run from its start, and from the end of each possible prefix. */
 function startsOf(run: string): Buffer[] {
-  const ends = Array.from(run.slice(0, MAX_PREFIX_CHARS).matchAll(/\//g), ({ index }) => index + 1);
+  const ends = Array.from(run.slice(0, MAX_PREFIX_CHARS).matchAll(PREFIX_END), ({ index }) => index + 1);
   return [0, ...ends].map((start) => Buffer.from(run.slice(start), 'base64'));
 }
 
