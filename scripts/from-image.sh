@@ -70,7 +70,9 @@ If that folder was damaged, delete it."
 run_unless_docker_responds() { # ARGUMENT...
   ! docker info >/dev/null 2>&1 || return 0
   for mc_name in $(ls -t "$mc_copies" 2>/dev/null); do
-    ! is_complete "$mc_name" || run_copy "$mc_name" "$@"
+    is_complete "$mc_name" || continue
+    [ ! -t 2 ] || echo 'minichain: Docker does not respond, so this runs the last copy of its image' >&2
+    run_copy "$mc_name" "$@"
   done
   command -v docker >/dev/null || fail "this clone is not built: $mc_build. Or install Docker, and run \`docker compose up -d --build\`"
   fail "Docker does not respond to this user: start it, use sudo, or $mc_build"
@@ -80,11 +82,13 @@ case $(uname -s) in
   MINGW* | MSYS* | CYGWIN*) fail "Git Bash cannot run the program of the Docker image. Use WSL, or type
 \`docker compose exec node1 minichain\` in place of ./minichain." ;;
 esac
+# The program knows from this variable that it is a copy, even if Compose cannot describe the project.
+export CLONE_PROJECT=
 if ! command -v docker >/dev/null || ! mc_project=$(cd "$CLONE_ROOT" && docker compose config --format json cli); then
   run_unless_docker_responds "$@"
   fail "Compose v2 cannot read this clone's files: correct that, or $mc_build"
 fi
-export CLONE_PROJECT="$mc_project"
+CLONE_PROJECT=$mc_project
 mc_image=${mc_project#*'"image": "'} mc_image=${mc_image%%'"'*}
 if ! mc_facts=$(docker image inspect --format '{{.Id}} {{.RootFS.Layers}}' "$mc_image" 2>/dev/null); then
   run_unless_docker_responds "$@"

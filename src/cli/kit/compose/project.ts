@@ -24,7 +24,7 @@ export function parseProject(json: string): Project {
 
 /** Returns the project of a clone that is not built, whose ./minichain runs a copy of the image's program. */
 export function projectOfCopy({ CLONE_PROJECT: json }: Terminal['env']): Project | undefined {
-  return json === undefined ? undefined : parseProject(json);
+  return json ? parseProject(json) : undefined;
 }
 
 /** Returns the project's token if `address` is one of its nodes, which an overlay may have switched to HTTPS. */
