@@ -44,6 +44,6 @@ describe('readKeyFile', () => {
     ['a secret key without its end', SECRET.slice(0, 200), 'corrupt'],
     ['an RSA key from PuTTYgen', putty('AAAAB3NzaC1yc2EAAAADAQAB'), 'type ssh-rsa'],
   ])('says what it has found in %s', (_, text, reason) => {
-    expect(readKeyFile(text)).toEqual({ kind: 'unusable', reason: expect.stringContaining(reason) });
+    expect(readKeyFile(text)).toMatchObject({ kind: 'unusable', reason: expect.stringContaining(reason) });
   });
 });

@@ -8,7 +8,8 @@ export type KeyFile =
   | { readonly kind: 'encrypted'; readonly publicKey?: Uint8Array }
   /** Signing needs ssh-keygen, which asks the SSH agent. */
   | { readonly kind: 'public'; readonly publicKey: Uint8Array }
-  | { readonly kind: 'unusable'; readonly publicKey?: undefined; readonly reason: string };
+  /** `keyCount` is present if the reason is that there are several keys. */
+  | { readonly kind: 'unusable'; readonly publicKey?: undefined; readonly reason: string; readonly keyCount?: number };
 
 /** An Ed25519 key pair. Both fields have 32 bytes. */
 export interface Ed25519Key {
@@ -47,7 +48,8 @@ export function readKeyFile(text: string): KeyFile {
   const keys = findKeys(text);
   const [first = unusable('it contains no key: it is not an OpenSSH key file')] = keys;
   if (keys.length <= 1 || keys.every(({ kind }) => kind === 'unusable')) return first;
-  return unusable(`it contains ${keys.length} different keys: put the one that you mean into a file of its own`);
+  const reason = `it contains ${keys.length} different keys: put the one that you mean into a file of its own`;
+  return { kind: 'unusable', reason, keyCount: keys.length };
 }
 
 /**

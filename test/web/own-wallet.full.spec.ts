@@ -87,6 +87,9 @@ it('makes a wallet that earns, pays and receives, and whose secret stays in the 
   await expectBalances(page, './ada', ['50']);
   await submit(page, { From: './ada', To: 'bob', Amount: '5', Fee: '0.02' });
   await result(page, 'node-1 accepted ./ada → bob 5.');
+  await submit(page, { Amount: '5', Fee: '0.50' });
+  await result(page, 'The same payment is pending with a lower fee.');
+  await submit(page, { Amount: '', Fee: '0.02' });
   await client.pay({ from: secretText, to: 'carol', amountCents: 100, feeCents: 50 });
   const lines = (): Promise<string[]> => page.locator('.mempool li').allInnerTexts();
   await expect
@@ -164,7 +167,7 @@ it('minichain.html stores no key, and gives up one that 2.1 stored once its save
   await openFile(page, 'old', secretText);
   await page.getByText('After a reload, you need its file.').waitFor();
   await button(page, 'Close').click();
-  await page.getByText('This chain has no coins. Your keys are still here').waitFor();
+  await page.getByText('This chain has no coins. Your keys are still here.').waitFor();
 
   await button(page, 'Play with coins').click();
   await makeWallet(page, 'ada');

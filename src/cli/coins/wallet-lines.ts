@@ -90,8 +90,9 @@ export class WalletLines {
 
   /** The wallet keeps the chain with the most work, even if the nodes have deleted it. */
   #showMissingTip({ height, tip, nodes }: WalletReport): void {
-    const answers = [...nodes.values()].filter((node) => 'height' in node);
-    if (answers.length === 0) return;
+    const reports = [...nodes.values()];
+    const answers = reports.filter((node) => 'height' in node);
+    if (answers.length === 0 || reports.some(({ state }) => state === 'asking')) return;
     const wasMissing = this.#isTipMissing;
     this.#isTipMissing = answers.every((node) => node.state === 'other-branch' || node.height < height);
     if (!this.#isTipMissing || wasMissing) return;

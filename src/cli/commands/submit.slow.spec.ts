@@ -50,7 +50,7 @@ describe('submit', () => {
     expect(posts).toBe(0);
     await submit(['--file', file, '--yes']);
     await submit(['--file', file], answering('y\n'));
-    await submit([`Never share a PRIVATE KEY. Pay me at ${publicText}`]);
+    await submit([`NEVER SEND YOUR PRIVATE KEY. Pay me at ${publicText}`]);
     expect(posts).toBe(3);
   });
 

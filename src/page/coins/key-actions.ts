@@ -1,6 +1,6 @@
 // How a key gets into the browser: the reader makes a new one, or opens a file.
 import { keyFilesOf, newKeyFiles } from '../../client/payments/key-files.js';
-import { findKeys, readKeyFile } from '../../consensus/private-key.js';
+import { readKeyFile } from '../../consensus/private-key.js';
 import { IS_STORAGE_PRIVATE } from '../model/capabilities.js';
 import { t } from '../model/format.js';
 import { excerpt } from '../model/printable.js';
@@ -41,8 +41,8 @@ export async function openWallet(file: File): Promise<KeyOutcome> {
     .catch(() => undefined);
   if (text === undefined) return failure(t('money.keys.unreadable', shown));
   const read = readKeyFile(text);
-  const count = findKeys(text).length;
-  if (count > 1) return failure(t('money.keys.file.several', { ...shown, n: count }));
+  if (read.kind === 'unusable' && read.keyCount)
+    return failure(t('money.keys.file.several', { ...shown, n: read.keyCount }));
   if (read.kind !== 'private') return failure(t(`money.keys.file.${read.kind}`, shown));
   const files = keyFilesOf(read.key.seed);
   const known = ownWalletOf(files.key);

@@ -75,15 +75,15 @@ export async function pay(node: NodeState, draft: Draft, isWarned: boolean): Pro
     const earlier = unanswered.get(orderText);
     if (earlier !== undefined) return await post(node, order, orderText, earlier.payment);
     const doubts = [from, to].flatMap((wallet) => doubtAbout(wallet) ?? []);
+    if (!isWarned && (await hasCheaperPayment(node.url, order))) doubts.push(t('money.pay.cheaperPending'));
+    if (isReplaced(node, orderText)) return REPLACED;
     if (!isWarned && doubts.length > 0) return warning(order, doubts.join(' '));
     const payment = await paymentsAt(node.url).prepare(
       { from: from.kind === 'own' ? from.secretText : from.text, to: to.key, amountCents, feeCents },
       { onRetry: stopIfSilent, force: true },
     );
     const isUnknown = !isWarned && (await isStranger(node.url, to.key));
-    const isRaise = !isWarned && (await hasCheaperPayment(node.url, order));
     if (isReplaced(node, orderText)) return REPLACED;
-    if (isRaise) return warning(order, t('money.pay.cheaperPending'));
     if (isUnknown) {
       const name = to.kind === 'practice' ? to.text : shortKey(to.key);
       return warning(order, t('money.pay.unknown', { name }));

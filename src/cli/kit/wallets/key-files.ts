@@ -45,11 +45,15 @@ export function doubtAboutName(name: string, { isPayer }: { readonly isPayer: bo
   // A name means the same wallet in any case, so the file may be spelt differently.
   const namesakes = filesInFolder()
     .filter((file) => `${file}.`.toLowerCase().startsWith(`${name}.`.toLowerCase()))
-    .filter((file) => keyFileAt(file) !== undefined);
-  const file = namesakes.find((one) => (keyFileAt(one)?.kind === 'public') !== isPayer) ?? namesakes[0];
-  if (file === undefined) return undefined;
-  const path = isPayer || !file.includes('.') ? `./${file}` : file;
-  return `${printable(name)} is a name, and not your key file: write ${shellWord(printable(path))}`;
+    .map((file) => ({ file, kind: keyFileAt(file)?.kind }));
+  const order = isPayer
+    ? ['private', 'encrypted', 'public', 'unusable']
+    : ['public', 'private', 'encrypted', 'unusable'];
+  const [best] = order.flatMap((wanted) => namesakes.filter(({ kind }) => kind === wanted));
+  if (best === undefined) return undefined;
+  const path = shellWord(printable(isPayer || !best.file.includes('.') ? `./${best.file}` : best.file));
+  const advice = best.kind === 'unusable' ? ` ${path}, whose key is no wallet` : `: write ${path}`;
+  return `${printable(name)} is a name, and not your key file${advice}`;
 }
 
 /** Says so if the other file of a pair has another key than `key`, which is in the file at `path`. */

@@ -14,9 +14,9 @@ const MAX_REMEMBERED_MESSAGES = 100;
 
 /**
  * Collects faults of the node itself, such as a full disk, an I/O error or a listener that threw. Each fault is
- * counted, and the same message is logged once a minute. A transient fault is logged and counted only once, however often it is reported while it lasts.
- * Subscribers (the health service) decide on the consequences. Neither a peer's rule violation nor a rejected POST
- * request is a fault.
+ * counted, and the same message is logged once a minute. A transient fault is logged and counted only once, however
+ * often it is reported while it lasts. Subscribers (the health service) decide on the consequences. Neither a peer's
+ * rule violation nor a rejected POST request is a fault.
  */
 @Injectable()
 export class Faults {

@@ -55,7 +55,8 @@ export class LedgerAudit {
     const payment = payments.find((item) => item.inputs.some(isSuspect))!;
     const input = inputs[0]!;
     if (this.#searchForLoss(input, payment, parent, draft).next().done) return;
-    // The draft is gone by the time that this search begins. If the node is busy, the block is offered again.
+    // The draft is gone by the time that this search begins. If another one is running, this one starts when a
+    // peer offers the block again.
     this.background.start(this.#searchForLoss(input, payment, parent), () => {
       const isStillMissing = this.state.node(parent.hash) && this.ledger.at(parent).unspent(input) === undefined;
       if (isStillMissing) onInvalid();
