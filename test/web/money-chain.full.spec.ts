@@ -1,5 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { MinichainClient } from '../../src/client/minichain-client.js';
+import { LESSON_HEADER } from '../../src/common/lesson-headers.js';
 import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser, type VisitOptions } from './browser.js';
 import { changeChainUnder } from './chain-change.js';
@@ -70,8 +72,16 @@ describe('the lesson about money in a cluster', () => {
       await cluster.agree(await cluster.mine(1, 1), 1, 2, 3);
       await cluster.post(1, '/lab/partition', { groups: [['node-1', 'node-2'], ['node-3']] });
     };
-    const pay = async (node: number, ...order: string[]): Promise<void> =>
-      expect(await cluster.command(node, 'pay', ...order)).toMatchObject({ code: 0 });
+    // Without the header of the page's form, the payment would take the chain away from the sandbox.
+    const pay = async (node: number, from: string, to: string, amountCents: number): Promise<void> => {
+      const client = new MinichainClient(cluster.url(node), {
+        fetch: (url, init) => fetch(url, { ...init, headers: { ...init.headers, [LESSON_HEADER]: '1' } }),
+      });
+      const { id } = await client.pay({ from, to, amountCents });
+      // Only node 1 mines by itself.
+      if (node !== 1) await client.mine(1);
+      await client.waitFor(id);
+    };
     const winAt = async (node: number): Promise<void> => {
       const tip = await cluster.mine(node, 3);
       await cluster.post(1, '/lab/heal', {});
@@ -79,8 +89,8 @@ describe('the lesson about money in a cluster', () => {
     };
 
     await split();
-    await pay(1, 'bob', 'shop', '7', '--wait');
-    await pay(3, 'bob', 'carol', '7', '--mine');
+    await pay(1, 'bob', 'shop', 700);
+    await pay(3, 'bob', 'carol', 700);
     await winAt(1);
     await note.getByText('Not this time: bob → shop 7').waitFor();
 
@@ -88,7 +98,7 @@ describe('the lesson about money in a cluster', () => {
     await page.locator('.pay-form [name=to]').fill('shop');
     await page.getByRole('button', { name: 'Pay via node-1' }).click();
     await note.getByText('alice → shop 5 is confirmed only at node-1 and node-2').waitFor();
-    await pay(3, 'alice', 'bob', '5', '--mine');
+    await pay(3, 'alice', 'bob', 500);
     expect(await note.locator('h2').innerText()).toBe('Challenge: cheat the shop');
     await winAt(3);
     await note.getByText('You cheated the shop out of 5').waitFor();
