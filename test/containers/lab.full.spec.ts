@@ -188,6 +188,7 @@ describeWithEngine("Compose's service lab", () => {
 
   it("finds a lesson's chain kept that was written to while it was down", async () => {
     const lab = await Lab.up('owner', 'node1 node2 node3 lab');
+    await lab.expectAllRunning();
     await fetch(`${lab.project.url('node1')}/lab/new-chain`, { method: 'POST', body: '{"forLesson":true}' });
     await expect.poll(() => lab.minichain('lab chains --json'), POLL).not.toMatch(/"isStarting": ?true/);
     const name = await lab.chain();
