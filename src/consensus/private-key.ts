@@ -1,4 +1,4 @@
-import { publicKeyOf, signerOf } from './ed25519.js';
+import { PUBLIC_KEY_BYTES, publicKeyOf, signerOf } from './ed25519.js';
 import { publicKeyLine } from './ssh-signature.js';
 
 /** The contents of a key file, as far as they can be read without a passphrase. */
@@ -8,7 +8,7 @@ export type KeyFile =
   | { readonly kind: 'encrypted'; readonly publicKey?: Uint8Array }
   /** Signing needs ssh-keygen, which asks the SSH agent. */
   | { readonly kind: 'public'; readonly publicKey: Uint8Array }
-  /** `keyCount` is present if the reason is that there are several keys. */
+  /** `keyCount` is present if the reason is that there are several keys, or none. */
   | { readonly kind: 'unusable'; readonly publicKey?: undefined; readonly reason: string; readonly keyCount?: number };
 
 /** An Ed25519 key pair. Both fields have 32 bytes. */
@@ -26,7 +26,6 @@ export interface OwnKey {
 }
 
 const KEY_TYPE = 'ssh-ed25519';
-const KEY_BYTES = 32;
 const MAGIC = 'openssh-key-v1\0';
 const PEM = /-----BEGIN ([A-Z\d ]{0,30})(PRIVATE|PUBLIC) KEY-----([^-]*)(-----END)?/g;
 /** The line of a .pub file. All key blobs begin with three zero bytes. */
@@ -46,8 +45,11 @@ const ONLY_ED25519 = 'only Ed25519 keys can sign; make one with `ssh-keygen -t e
 /** Returns the only key in a text, whatever surrounds it. If there is none or several, the result is unusable. */
 export function readKeyFile(text: string): KeyFile {
   const keys = findKeys(text);
-  const [first = unusable('it contains no key: it is not an OpenSSH key file')] = keys;
-  if (keys.length <= 1 || keys.every(({ kind }) => kind === 'unusable')) return first;
+  const [first] = keys;
+  if (first === undefined) {
+    return { kind: 'unusable', reason: 'it contains no key: it is not an OpenSSH key file', keyCount: 0 };
+  }
+  if (keys.length === 1 || keys.every(({ kind }) => kind === 'unusable')) return first;
   const reason = `it contains ${keys.length} different keys: put the one that you mean into a file of its own`;
   return { kind: 'unusable', reason, keyCount: keys.length };
 }
@@ -56,7 +58,7 @@ export function readKeyFile(text: string): KeyFile {
  * Finds OpenSSH's keys (PROTOCOL.key and .pub lines), PEM keys and PuTTY's. A secret key and its public key count once.
  * Bare hex digits are no key, because a hash or a secret looks the same.
  */
-export function findKeys(text: string): KeyFile[] {
+function findKeys(text: string): KeyFile[] {
   const pems = Array.from(text.matchAll(PEM), readPem);
   const found = [
     ...pems.filter(({ kind }) => kind !== 'public'),
@@ -110,8 +112,8 @@ function readPem([, label = '', side, body = '', end]: RegExpExecArray): KeyFile
 
 function readPublicKey(type: string, base64: string): KeyFile {
   if (type !== KEY_TYPE) return unusable(wrongType(type));
-  const publicKey = Buffer.from(base64, 'base64').subarray(-KEY_BYTES);
-  const isWhole = publicKey.length === KEY_BYTES && publicKeyLine(publicKey) === `${type} ${base64}`;
+  const publicKey = Buffer.from(base64, 'base64').subarray(-PUBLIC_KEY_BYTES);
+  const isWhole = publicKey.length === PUBLIC_KEY_BYTES && publicKeyLine(publicKey) === `${type} ${base64}`;
   return isWhole ? { kind: 'public', publicKey } : unusable('it has a corrupt key: copy it again');
 }
 
@@ -135,14 +137,14 @@ function readOpenSsh(blob: Uint8Array): KeyFile {
     const secret = file.next();
     if (cipher !== 'none') {
       const publicKey = shown.next();
-      if (publicKey.length !== KEY_BYTES) throw new RangeError('no key');
+      if (publicKey.length !== PUBLIC_KEY_BYTES) throw new RangeError('no key');
       return { kind: 'encrypted', publicKey };
     }
     const fields = new Strings(secret.subarray(8));
     fields.next();
     const publicKey = fields.next();
     // This field contains the seed followed by a second copy of the public key.
-    const read = keyOf(fields.next().slice(0, KEY_BYTES));
+    const read = keyOf(fields.next().slice(0, 32));
     if (Buffer.compare(read.publicKey, publicKey) !== 0) throw new RangeError('two keys');
     return read;
   } catch {

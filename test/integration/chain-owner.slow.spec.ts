@@ -19,7 +19,7 @@ async function startLessonChain(): Promise<string> {
   return name;
 }
 
-it("a lesson's chain belongs to whoever writes to it, and a command names the way back", async () => {
+it("a lesson's chain belongs to the user who writes to it, and a command names the way back", async () => {
   const first = await startLessonChain();
   for (const [path, body] of [
     ['/lab/via/node-2/blocks', { data: "the lesson's entry" }],

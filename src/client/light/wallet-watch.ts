@@ -178,12 +178,14 @@ export class WalletWatch {
   #report(): WalletReport {
     const { wallet } = this;
     const items = wallet.items();
-    const standingOf = ({ id, confirmations }: WalletItem): Standing => ({
-      confirmations: Math.min(confirmations, SETTLED),
-      block: wallet.proofOf(id)?.hash,
-    });
-    const news = items.flatMap((item) => newsOf(item, standingOf(item), this.#reported.get(item.id)));
-    this.#reported = new Map(items.map((item) => [item.id, standingOf(item)]));
+    const news: WalletNews[] = [];
+    const standings = new Map<Hash, Standing>();
+    for (const item of items) {
+      const now = { confirmations: Math.min(item.confirmations, SETTLED), block: wallet.proofOf(item.id)?.hash };
+      news.push(...newsOf(item, now, this.#reported.get(item.id)));
+      standings.set(item.id, now);
+    }
+    this.#reported = standings;
     return {
       height: wallet.tip.height,
       tip: wallet.tip.hash,

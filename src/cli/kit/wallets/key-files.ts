@@ -4,7 +4,7 @@ import { hexOf } from '../../../client/bytes.js';
 import { isPracticeName, parseWallet } from '../../../client/payments/wallets.js';
 import { ignoringErrors } from '../../../common/ignoring-errors.js';
 import { shellWord } from '../../../common/text/shell-quote.js';
-import { findKeys, readKeyFile, type KeyFile } from '../../../consensus/private-key.js';
+import { readKeyFile, type KeyFile } from '../../../consensus/private-key.js';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
 import { publicKeyLine } from '../../../consensus/ssh-signature.js';
 import { isFile } from '../files/files.js';
@@ -26,7 +26,8 @@ export function isKeyPath(text: string, nodeIds: readonly string[]): boolean {
 export function keyFileAt(path: string): KeyFile | undefined {
   if (!isFile(path) || statSync(path).size > MAX_KEY_FILE_BYTES) return undefined;
   const text = ignoringErrors(() => keyTextOf(path, readFileSync(path))) ?? '';
-  return findKeys(text).length === 0 ? undefined : readKeyFile(text);
+  const file = readKeyFile(text);
+  return file.kind === 'unusable' && file.keyCount === 0 ? undefined : file;
 }
 
 /** Hex digits may be a hash or a secret, so they are a key only as the whole content of a .pub file. */

@@ -11,7 +11,7 @@ import { ClusterPort } from './cluster-port.js';
 import { LabNetwork } from './lab-network.js';
 
 /**
- * A chain belongs to whoever wrote to it. The next lesson deletes a lesson's chain, so the node makes that chain the
+ * A chain belongs to the user who has written to it. The next lesson deletes a lesson's chain, so the node makes that chain the
  * user's before it carries out a write that the lesson has not marked as its own.
  */
 @Injectable()
