@@ -45,6 +45,17 @@ function send(node: RestApp, path: string, options: RequestOptions = {}, body?: 
   });
 }
 
+/** Opens node-1's combined stream until the test ends, and returns the kind of its first message about node-2. */
+async function stateOfTwo(options: RequestOptions): Promise<string> {
+  const stream = Readable.toWeb(await send(one, '/lab/events', options)) as ReadableStream<Uint8Array>;
+  // Leaving a `for await` would close the stream.
+  const messages = readMessages(stream, 30_000);
+  for (;;) {
+    const { url, kind } = JSON.parse((await messages.next()).value!.data ?? '{}');
+    if (url === urlOf(two)) return kind;
+  }
+}
+
 beforeAll(async () => {
   await once(remote.listen(0, '127.0.0.1'), 'listening');
   const [first, second] = [await freePort(), await freePort()];
@@ -145,14 +156,9 @@ describe('a page', () => {
   ])('of %s reads only what both nodes share with it', async (origin, sharedWith, kind) => {
     const { headers } = await one.get('/lab/via/node-2/status', { origin });
     expect(headers.get('access-control-allow-origin')).toBe(sharedWith);
-    const stream = Readable.toWeb(await send(one, '/lab/events', { headers: { origin } }));
-    let first: unknown;
-    for await (const { data } of readMessages(stream as ReadableStream<Uint8Array>, 30_000)) {
-      if (data?.includes(urlOf(two)) !== true) continue;
-      first = JSON.parse(data);
-      break;
-    }
-    expect(first).toEqual({ url: urlOf(two), kind });
+    // A caller with more rights is already reading.
+    expect(await stateOfTwo({})).toBe('joined');
+    expect(await stateOfTwo({ headers: { origin } })).toBe(kind);
   });
 });
 
@@ -181,10 +187,21 @@ describe.runIf(process.platform === 'linux')('event streams', () => {
     ['/lab/events', '127.0.0.12'],
     ['/lab/via/node-2/events', '127.0.0.13'],
   ])("of %s count against the caller's host on the other node", async (path, localAddress) => {
-    for (let n = 0; n < MAX_STREAMS_PER_HOST; n++) await send(one, path, { localAddress });
+    for (let n = 1; n < MAX_STREAMS_PER_HOST; n++) await send(two, '/events', { localAddress });
+    await send(one, path, { localAddress });
     await waitFor('node-2 refuses the host', async () => (await statusOf(two, '/events', { localAddress })) === 503);
     expect(await statusOf(two, '/events', { localAddress, headers: { [STREAM_HOST_HEADER]: 'other' } })).toBe(503);
     expect(await statusOf(two, '/events', {})).toBe(200);
+  });
+
+  it('of /lab/events take one stream of the other node for all callers of a host', async () => {
+    const localAddress = '127.0.0.14';
+    for (let n = 0; n < MAX_STREAMS_PER_HOST; n++) expect(await stateOfTwo({ localAddress })).toBe('joined');
+    for (let n = 1; n < MAX_STREAMS_PER_HOST; n++) {
+      expect((await send(two, '/events', { localAddress })).statusCode).toBe(200);
+    }
+    // That host's streams are now all in use on node-2, which must not keep another host out.
+    expect(await stateOfTwo({ localAddress: '127.0.0.15' })).toBe('joined');
   });
 });
 
