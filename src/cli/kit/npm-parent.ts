@@ -2,8 +2,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { ignoringErrors } from '../../common/ignoring-errors.js';
 import { stopSelf } from '../../common/process/exit.js';
+import { isAlive } from '../../common/process/is-alive.js';
 import { shellWord } from '../../common/text/shell-quote.js';
 import type { Terminal } from './output/terminal.js';
 
@@ -69,18 +69,4 @@ function readProcess(pid: number): { readonly parent: number; readonly command: 
     const parts = /^\s*(\d+)\s+(.*)$/m.exec(stdout ?? '');
     return parts === null ? undefined : { parent: Number(parts[1]), command: parts[2]! };
   }
-}
-
-function isAlive(pid: number): boolean {
-  try {
-    process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-  return !isZombie(pid);
-}
-
-/** Reports whether the process has exited but has not been reaped by its parent yet. */
-function isZombie(pid: number): boolean {
-  return /^State:\s*Z/m.test(ignoringErrors(() => readFileSync(`/proc/${pid}/status`, 'utf8')) ?? '');
 }
