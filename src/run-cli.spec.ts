@@ -75,6 +75,12 @@ describe('errors', () => {
     expect((await run(['mine', '--url', url])).err).toContain('; try again in 2 s');
   });
 
+  it('does not repeat advice to wait that the node has given', async () => {
+    const body = { detail: 'busy; try again in 2 s', code: 'busy' };
+    const url = await serve({ 'POST /mine': () => ({ status: 503, headers: { 'retry-after': '2' }, body }) });
+    expect((await run(['mine', '--url', url])).err.match(/try again/g)).toHaveLength(1);
+  });
+
   it('exits with code 1 if the server is not a minichain node', async () => {
     const url = await serve({ 'GET /status': () => ({ body: '<html>' }) });
     const { code, err } = await run(['status', '--url', url]);

@@ -187,6 +187,10 @@ describe('readScenario', () => {
     expect(problemsOf(steps)).toEqual([expect.stringContaining(problem)]);
   });
 
+  it('gives the length of a scenario that is too long', () => {
+    expect(problemsOf('{ mine = 1 },'.repeat(1_001))).toEqual([expect.stringMatching(/at most 1000 steps, got 1001$/)]);
+  });
+
   describe('with coins', () => {
     const HEAD = 'title = "A"\ncoins = true';
     const PAY = 'from = "alice", to = "bob"';

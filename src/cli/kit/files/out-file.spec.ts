@@ -19,7 +19,7 @@ import { join } from 'node:path';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { CliError } from '../exit.js';
-import { checkOut, regularTarget, writeOut } from './out-file.js';
+import { checkOut, regularTarget, unwritable, writeOut } from './out-file.js';
 
 let directory: string;
 const at = (name: string): string => join(directory, name);
@@ -151,4 +151,8 @@ it('regularTarget follows links, and rejects pipes and devices', () => {
   for (const path of ['/dev/null', '-']) {
     expect(() => regularTarget(path)).toThrow(`${path} is a pipe or a device: name a file`);
   }
+});
+
+it.each(['ENOSPC', 'SQLITE_FULL'])('unwritable explains %s as a full disk', (code) => {
+  expect(unwritable('data', { code }).message).toBe('cannot write data: no space is left there');
 });
