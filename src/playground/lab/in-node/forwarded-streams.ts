@@ -10,6 +10,8 @@ import { STREAM_HOST_HEADER, StreamSlots } from '../../../node/api/events/stream
 export class ForwardedStreams {
   /** One entry for each node of the lab. */
   readonly #slots = new Map<string, StreamSlots>();
+  /** A stream gets one listener, however many nodes are added while it is open. */
+  readonly #watched = new WeakSet<Writable>();
 
   /**
    * Counts a stream from each of `urls` against `host`, until `sink` closes.
@@ -21,7 +23,8 @@ export class ForwardedStreams {
     for (const slots of all) slots.checkCapacity(host);
     for (const slots of all) slots.take(host, sink);
     // Unlike a `close` listener, this also runs if the caller has already left.
-    finished(sink, () => all.forEach((slots) => slots.leave(sink)));
+    if (!this.#watched.has(sink)) finished(sink, () => this.#slots.forEach((slots) => slots.leave(sink)));
+    this.#watched.add(sink);
     return host === undefined ? {} : { [STREAM_HOST_HEADER]: host };
   }
 

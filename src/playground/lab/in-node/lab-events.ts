@@ -17,15 +17,15 @@ import { SharedStream } from './shared-stream.js';
 
 /**
  * Combines the events of all lab nodes in one stream, because a browser allows only six connections to an origin. It
- * reads each node's GET /events, including its own, with the caller's rights. Callers whose requests to a node would be
- * equal, such as a class behind one port, share one stream of that node.
+ * reads each node's GET /events, including its own, with the caller's rights. Callers without a token share one stream of
+ * a node if their requests would be equal, as those of a class behind one port are.
  */
 @Injectable()
 export class LabEvents implements Service {
   /** Each open stream, with the function that includes an added node in it. The limits on connections bound them. */
   readonly #open = new Map<Writable, (url: string) => void>();
   /** The nodes' streams, by address and request headers. Each has at least one reader in `#open`. */
-  readonly #shared = new Map<string, SharedStream>();
+  readonly #shared = new Map<string | symbol, SharedStream>();
 
   constructor(
     @Inject(CLOCK) private readonly clock: Clock,
@@ -68,7 +68,8 @@ export class LabEvents implements Service {
   }
 
   #streamOf(url: string, caller: Caller, headers: Record<string, string>): SharedStream {
-    const key = JSON.stringify([url, headersFor(caller), headers]);
+    // The node must see each token, because it limits guessing.
+    const key = 'authorization' in caller.headers ? Symbol() : JSON.stringify([url, headersFor(caller), headers]);
     let stream = this.#shared.get(key);
     if (stream === undefined) {
       const http = httpFor(caller, url, async (address, init) => {
@@ -87,6 +88,7 @@ export class LabEvents implements Service {
     sink.once('close', () => {
       this.#open.delete(sink);
       keepAlive.cancel();
+      for (const stream of this.#shared.values()) stream.remove(sink);
     });
     sink.write(KEEP_ALIVE);
   }

@@ -9,9 +9,12 @@ import { freePort } from '../../../../test/support/free-port.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { readMessages } from '../../../client/follow/server-sent.js';
+import { MAX } from '../../../client/lab/lab-limits.js';
 import { MAX_STREAMS_PER_HOST, STREAM_HOST_HEADER } from '../../../node/api/events/stream-slots.js';
 import { MAX_BODY_BYTES } from '../../../log/node/api/ingest/limits.js';
+import { STREAM_HEADERS } from '../../../node/base/common/http/raw-response.js';
 import { PeersService } from '../../../node/core/peers/peers.service.js';
+import { LabNodes } from './lab-nodes.js';
 
 const TOKEN = 'a'.repeat(32);
 const PUBLIC_HOST = 'lab.example.org';
@@ -43,6 +46,14 @@ function send(node: RestApp, path: string, options: RequestOptions = {}, body?: 
     onTestFinished(() => void outgoing.destroy());
     outgoing.on('error', reject).end(body);
   });
+}
+
+/** Serves an event stream without events until the test ends, and returns its address. */
+async function startSilentNode(): Promise<string> {
+  const server = createServer((_, response) => response.writeHead(200, STREAM_HEADERS).write(':\n\n'));
+  onTestFinished(() => server.close().closeAllConnections());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return urlOf(server.address() as AddressInfo);
 }
 
 /** Opens node-1's combined stream until the test ends, and returns the kind of its first message about node-2. */
@@ -103,6 +114,23 @@ describe('the nodes of a lab', () => {
     expect((await node.post('/lab/heal')).json.missed).toEqual([
       { url, nodeId: null, reason: `the server at ${url} is not a minichain node` },
     ]);
+  });
+
+  it('can be many, and be added to an open stream, without a warning about listeners', async () => {
+    const urls = await Promise.all(Array.from({ length: 2 * MAX.nodes }, startSilentNode));
+    const node = await start('node-3', urls.slice(0, MAX.nodes), {});
+    onTestFinished(() => node.close());
+    const warn = vi.spyOn(process, 'emitWarning');
+    onTestFinished(() => warn.mockRestore());
+    const stream = Readable.toWeb(await send(node, '/lab/events')) as ReadableStream<Uint8Array>;
+    const added = urls.slice(MAX.nodes).map((url) => ({ url, nodeId: url, state: 'running', isAdded: true }) as const);
+    node.node.app.get(LabNodes).includeAdded(added);
+    const reported = new Set<string>();
+    for await (const { data } of readMessages(stream, 30_000)) {
+      if (reported.add(JSON.parse(data!).url).size === urls.length) break;
+    }
+    expect(reported).toEqual(new Set(urls));
+    expect(warn).not.toHaveBeenCalled();
   });
 
   it('report their own time with their messages', async () => {
@@ -187,6 +215,8 @@ describe.runIf(process.platform === 'linux')('event streams', () => {
     ['/lab/events', '127.0.0.12'],
     ['/lab/via/node-2/events', '127.0.0.13'],
   ])("of %s count against the caller's host on the other node", async (path, localAddress) => {
+    // The caller must not join the stream of this other host.
+    await stateOfTwo({});
     for (let n = 1; n < MAX_STREAMS_PER_HOST; n++) await send(two, '/events', { localAddress });
     await send(one, path, { localAddress });
     await waitFor('node-2 refuses the host', async () => (await statusOf(two, '/events', { localAddress })) === 503);
@@ -200,8 +230,23 @@ describe.runIf(process.platform === 'linux')('event streams', () => {
     for (let n = 1; n < MAX_STREAMS_PER_HOST; n++) {
       expect((await send(two, '/events', { localAddress })).statusCode).toBe(200);
     }
-    // That host's streams are now all in use on node-2, which must not keep another host out.
-    expect(await stateOfTwo({ localAddress: '127.0.0.15' })).toBe('joined');
+  });
+
+  it('of /lab/events are not shared by callers with a token', async () => {
+    const [localAddress, headers] = ['127.0.0.15', { authorization: `Bearer ${TOKEN}` }];
+    for (let n = 0; n < MAX_STREAMS_PER_HOST; n++) await stateOfTwo({ localAddress, headers });
+    expect(await statusOf(two, '/events', { localAddress })).toBe(503);
+  });
+
+  it('of /lab/events close with their last caller, and open again for the next', async () => {
+    const localAddress = '127.0.0.16';
+    for (let n = 1; n < MAX_STREAMS_PER_HOST; n++) await send(two, '/events', { localAddress });
+    for (let round = 0; round < 2; round++) {
+      const stream = await send(one, '/lab/events', { localAddress });
+      await waitFor('it is open', async () => (await statusOf(two, '/events', { localAddress })) === 503);
+      stream.destroy();
+      await waitFor('it is closed', async () => (await statusOf(two, '/events', { localAddress })) === 200);
+    }
   });
 });
 

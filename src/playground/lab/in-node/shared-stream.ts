@@ -28,14 +28,14 @@ export class SharedStream {
     });
   }
 
-  /** Writes the node's state to `sink`, and then its events until `sink` closes. */
+  /** Writes the node's state to `sink`, and then its events. */
   add(sink: Writable): void {
     this.#sinks.add(sink);
     if (this.#state !== 'opening') sink.write(bytesOf({ url: this.url, kind: this.#state }));
-    sink.once('close', () => {
-      this.#sinks.delete(sink);
-      if (this.#sinks.size === 0) this.#unused.abort();
-    });
+  }
+
+  remove(sink: Writable): void {
+    if (this.#sinks.delete(sink) && this.#sinks.size === 0) this.#unused.abort();
   }
 
   async #copy(http: Pick<Http, 'stream' | 'url'>): Promise<void> {
