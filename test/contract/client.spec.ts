@@ -155,6 +155,7 @@ const BODIES = {
     'maturity',
     'outbound',
     'forLesson',
+    'lessonName',
   ],
   'POST /lab/nodes/:id/:verb': ['seconds', 'lease'],
   'POST /class/settings': ['mode', 'approvesNames', 'isOpen'],

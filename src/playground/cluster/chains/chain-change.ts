@@ -74,7 +74,7 @@ export class ChainChange {
     this.#beforeLesson = this.#chainOrFirst(recorded?.beforeLesson).name;
     this.#chosen = this.#kept.readLast();
     // A node has given the lesson's chain to the user while Compose's lab was down.
-    if (!this.#current.isForLesson && this.#current.name !== this.#beforeLesson) this.#stayOnCurrent();
+    if (!this.#current.lesson && this.#current.name !== this.#beforeLesson) this.#stayOnCurrent();
     cluster.replan(this.#kept.plan(this.#current));
     this.#record();
   }
@@ -89,7 +89,7 @@ export class ChainChange {
   }
 
   get chains(): ClusterChain[] {
-    return this.#chains.map(({ name, directory, rules, isForLesson }) => ({
+    return this.#chains.map(({ name, directory, rules, lesson }) => ({
       name,
       isCurrent: name === this.#current.name,
       isStarting: name === this.#current.name && this.isChanging,
@@ -100,7 +100,7 @@ export class ChainChange {
       targetSpacingSeconds: rules.targetSpacingSeconds,
       coins: rules.coins,
       outbound: rules.outbound,
-      lesson: isForLesson ? { returnsTo: this.#chainOrFirst(this.#beforeLesson).name } : undefined,
+      lesson: lesson && { ...lesson, returnsTo: this.#chainOrFirst(this.#beforeLesson).name },
       whyReturned: name === this.#current.name ? this.#problem : undefined,
       keptFolders: name === this.#current.name && this.#keptFolders.length > 0 ? this.#keptFolders : undefined,
     }));
@@ -115,9 +115,7 @@ export class ChainChange {
     const isNew = request.kind === 'new-chain';
     if (this.#cluster.hasClass && (isNew || this.#find(request.name).name !== this.#current.name)) throw classRunning();
     this.#cluster.checkAllCanEnd();
-    const to = isNew
-      ? this.#kept.create(request.rules, { isForLesson: request.forLesson === true })
-      : this.#find(request.name);
+    const to = isNew ? this.#kept.create(request.rules, request.lesson) : this.#find(request.name);
     this.#keptFolders = [];
     this.#problem = undefined;
     if (to.name === this.#current.name) {
@@ -168,7 +166,7 @@ export class ChainChange {
   /** Makes a lesson's chain the user's. */
   keep(name: string): void {
     const chain = this.#chains.find((candidate) => candidate.name === name);
-    if (chain?.directory === undefined || !chain.isForLesson) return;
+    if (chain?.directory === undefined || !chain.lesson) return;
     keepLessonChain(chain.directory);
     this.#chains = this.#kept.read();
     if (name === this.#current.name) {
@@ -198,12 +196,12 @@ export class ChainChange {
     // If the lab ends before this, the nodes return to a chain on which they are known to start.
     this.#record();
     this.#keptFolders = await this.#hooks.onArrival(to);
-    if (to.isForLesson && isNew) this.#kept.removeEarlierLessons(to);
+    if (to.lesson && isNew) this.#kept.removeEarlierLessons(to);
     this.#chains = this.#kept.read();
   }
 
   #choose(chain: Chain): void {
-    if (chain.isForLesson) return;
+    if (chain.lesson) return;
     this.#beforeLesson = this.#chosen = chain.name;
     this.#kept.noteLast(chain);
   }

@@ -65,12 +65,12 @@ it('two chains created in the same second get different names', () => {
 
 it('deletes only the earlier chains of the lesson, also after a restart', () => {
   const own = open().create(RULES);
-  const earlier = open().create(RULES, { isForLesson: true });
-  const adopted = open().create(RULES, { isForLesson: true });
+  const earlier = open().create(RULES, {});
+  const adopted = open().create(RULES, {});
   rmSync(join(adopted.directory!, 'lesson.txt'));
-  const newest = open().create(RULES, { isForLesson: true });
+  const newest = open().create(RULES, { name: 'money' });
   open().removeEarlierLessons(newest);
-  expect(open().read().slice(1)).toEqual([own, { ...adopted, isForLesson: false }, newest]);
+  expect(open().read().slice(1)).toEqual([own, { ...adopted, lesson: undefined }, newest]);
   expect(existsSync(earlier.directory!)).toBe(false);
 });
 

@@ -7,7 +7,7 @@ import { paramsOf } from '../../../node/base/config/consensus-params.js';
 import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { CHAIN_FILE, LESSON_FILE } from '../../lab/chain-folder.js';
-import type { LabRules } from '../../lab/in-node/cluster-port.js';
+import type { ChainLesson, LabRules } from '../../lab/in-node/cluster-port.js';
 import { SETTINGS } from '../../../node/base/config/schema.js';
 import { makeOutDirectory, writeOut } from '../../../cli/kit/files/out-file.js';
 import { planNode, type PlannedNode } from '../plan/plan-cluster.js';
@@ -22,6 +22,7 @@ const RULE_SETTINGS = RULES.map((property) =>
 const SPARSE_FILE = 'sparse.toml';
 const LESSON_NOTE =
   'A lesson or "Play with coins" deletes this chain when it starts another. Delete this file to keep the chain.\n';
+const LESSON_NAME = /^Lesson: (\S+)/m;
 
 /** Is beside the directory `chains`, and names the chain that the user has chosen last. */
 const LAST_FILE = 'last-chain.txt';
@@ -37,7 +38,8 @@ export interface Chain {
    * directories.
    */
   readonly directory: string | undefined;
-  readonly isForLesson: boolean;
+  /** Undefined if the chain is the user's. */
+  readonly lesson: ChainLesson | undefined;
 }
 
 /**
@@ -60,7 +62,7 @@ export class KeptChains {
    */
   constructor(nodes: readonly PlannedNode[], warn: (text: string) => void, counterpartDir?: string, parent?: string) {
     const { config } = nodes[0]!;
-    this.first = { ...chainOf(config), directory: undefined, isForLesson: false };
+    this.first = { ...chainOf(config), directory: undefined, lesson: undefined };
     this.#nodes = nodes;
     this.#directory = chainsIn(parent ?? dirname(config.node.dataDir));
     this.#parents =
@@ -81,13 +83,15 @@ export class KeptChains {
    * Creates a chain. Rules that the lab cannot choose are copied from the first chain.
    * @throws CliError if the chain's file cannot be written, in which case nothing is left behind.
    */
-  create(rules: LabRules, { isForLesson = false } = {}): Chain {
+  create(rules: LabRules, lesson?: ChainLesson): Chain {
     const name = this.#newName();
     const directory = join(this.#directory, name);
-    const chain: Chain = { name, rules: { ...this.first.rules, ...rules, coins: rules.coins }, directory, isForLesson };
+    const chain: Chain = { name, rules: { ...this.first.rules, ...rules, coins: rules.coins }, directory, lesson };
     makeOutDirectory(directory);
     try {
-      if (isForLesson) writeOut(join(directory, LESSON_FILE), LESSON_NOTE);
+      if (lesson !== undefined) {
+        writeOut(join(directory, LESSON_FILE), `${LESSON_NOTE}${lesson.name ? `Lesson: ${lesson.name}\n` : ''}`);
+      }
       if (rules.outbound !== undefined) {
         writeOut(join(directory, SPARSE_FILE), `[network]\nmax_outbound = ${rules.outbound}\n`);
       }
@@ -124,7 +128,7 @@ export class KeptChains {
   /** Deletes the lesson's chains other than `kept`. A chain that cannot be deleted only causes a warning. */
   removeEarlierLessons(kept: Chain): void {
     for (const chain of this.read()) {
-      if (!chain.isForLesson || chain.directory === kept.directory) continue;
+      if (chain.lesson === undefined || chain.directory === kept.directory) continue;
       try {
         this.remove(chain);
       } catch (error) {
@@ -175,7 +179,7 @@ export class KeptChains {
       const { name, rules } = chainOf(readSettings(join(directory, CHAIN_FILE)));
       const sparse = join(directory, SPARSE_FILE);
       const outbound = existsSync(sparse) ? readSettings(sparse).network.maxOutbound : undefined;
-      return { name, rules: { ...rules, outbound }, directory, isForLesson: existsSync(join(directory, LESSON_FILE)) };
+      return { name, rules: { ...rules, outbound }, directory, lesson: readLesson(join(directory, LESSON_FILE)) };
     } catch (error) {
       this.#warn(`skipped a chain of the lab: ${(error as Error).message}`);
       return undefined;
@@ -201,6 +205,10 @@ export class KeptChains {
 /** @throws ConfigError */
 function readSettings(path: string): NodeConfig {
   return loadConfig({ path, env: { MINICHAIN_NODE_NODE_ID: 'node' } });
+}
+
+function readLesson(path: string): ChainLesson | undefined {
+  return existsSync(path) ? { name: LESSON_NAME.exec(readFileSync(path, 'utf8'))?.[1] } : undefined;
 }
 
 function chainsIn(parent: string): string {

@@ -72,9 +72,7 @@ export function coinChainCommands(
   // The cluster's lab warns of unreadable chains.
   const kept = config.lab.enabled ? new KeptChains(nodes, () => undefined, counterpartDir).read() : [];
   const ofLab = kept
-    .filter(
-      ({ directory, isForLesson }) => directory && !isForLesson && hasMinedCoins(join(directory, config.node.nodeId)),
-    )
+    .filter(({ directory, lesson }) => directory && !lesson && hasMinedCoins(join(directory, config.node.nodeId)))
     .slice(-MAX_LISTED_CHAINS)
     .map(({ name }) => `${commandName(restart.env)} lab chain ${shellWord(name)}${targetOf(config)}`);
   return hasMinedCoins(counterpartDir) ? [...ofLab, `Ctrl-C, and then: ${restart.withCoinsToggled()}`] : ofLab;

@@ -86,7 +86,8 @@ export class ClusterControls {
     }
     const coins = newCoinRules(request, first.coins);
     const rules = { difficulty, retargetInterval, targetSpacingSeconds, coins, outbound: request.outbound };
-    await this.network.request({ kind: 'new-chain', rules, forLesson: request.forLesson });
+    const lesson = request.forLesson ? { name: request.lessonName } : undefined;
+    await this.network.request({ kind: 'new-chain', rules, lesson });
   }
 
   /**
