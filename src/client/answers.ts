@@ -49,6 +49,7 @@ export type {
   ListedNodes,
   MiningMode,
   MiningRequest,
+  MissedNode,
   NewChainInput,
   PartitionInput,
   ProcessInput,

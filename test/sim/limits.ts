@@ -48,7 +48,7 @@ class Referee {
     if (limit !== undefined) this.net.forgetWork(name);
     const { tip } = node.chain;
     // Without a cluster, the limit applies before the call returns.
-    void node.app.get(LabService).setLimit(limit ?? { max: null, breakAway: false });
+    void node.app.get(LabService).change({ kind: 'limit', nodes: 'all', limit: limit ?? null });
     if (node.chain.tip !== tip) this.net.count(`tips moved by ${limit === undefined ? 'lifting' : 'setting'} a limit`);
     this.checkChoice(node);
   }

@@ -45,10 +45,17 @@ describe.skipIf(git.isMissing)(`a lab with a node of the last release${git.note}
     it("joins both nodes' messages", async () => {
       expect(await lab('messages --json')).toMatch(/"sentMs":\d+,"receivedMs":\d+/);
     });
+  });
 
-    it('sets the mining of both nodes', async () => {
-      await lab('mining off');
-      for (const node of Object.values(nodes)) expect((await node.get<LabView>('/lab')).mining.mode).toBe('off');
-    });
+  it('sets the mining and the limit of both nodes through the newer one', async () => {
+    for (const words of ['mining off', 'limit 2']) expect((await runLab(nodes.newer, words)).code).toBe(0);
+    for (const node of Object.values(nodes)) {
+      expect(await node.get<LabView>('/lab')).toMatchObject({ mining: { mode: 'off' }, limit: { max: 2 } });
+    }
+  });
+
+  it('says that the older node needs an upgrade to pass such a change on', async () => {
+    const result = await runLab(nodes.older, 'mining off');
+    expect(result).toMatchObject({ code: 1, err: expect.stringContaining('needs an upgrade') });
   });
 });

@@ -41,7 +41,7 @@ export function labCalls<T>(ask: <R extends LabRoute>(route: R, input: InputOf<R
     reset: () => ask('POST /lab/reset', {}),
     /** Changes the mining settings. Omitted fields keep their values. */
     setMining: (body: MiningRequest) => ask('POST /lab/mining', { body }),
-    /** Limits the entries and payments in the blocks that one node follows. `max: null` ends the limit. */
+    /** Limits the entries and payments in the blocks that the nodes follow. `max: null` ends the limit. */
     setLimit: (body: LimitInput) => ask('POST /lab/limit', { body }),
     /**
      * Makes the whole network find a block about every `seconds` seconds.

@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { STATUS, run, serve } from '../../../test/support/cli-rig.js';
+import { HASH, STATUS, run, serve } from '../../../test/support/cli-rig.js';
 import type { LabView } from '../../client/answers.js';
 
 const LAB: LabView = {
@@ -43,7 +43,7 @@ describe('lab', () => {
         { id: 'node-1', key: 'k3', connected: true },
         { id: 'gone', key: 'k4', connected: false },
       ];
-      const changes = ['mining', 'shares', 'partition', 'shape', 'chains/a', 'new-chain'];
+      const changes = ['mining', 'limit', 'shares', 'partition', 'shape', 'chains/a', 'new-chain'];
       const url = await serve({
         'GET /lab': lab,
         'GET /status': () => ({ body: { nodeId: 'node-1', key: 'k1' } }),
@@ -54,6 +54,15 @@ describe('lab', () => {
       expect([code, err]).toEqual([0, expect.stringContaining('warning: the lab does not control node-1, tiny. ')]);
     },
   );
+
+  it('shows own rules and the newest refusal as text', async () => {
+    const breach = { hash: HASH, height: 5, rule: 'own', count: 1, reason: 'spam\u0007' } as const;
+    const rules = { ownRule: { name: 'no spam', fromHeight: 3 }, breaches: [{ ...breach, height: 4 }, breach] };
+    const url = await serve({ 'GET /lab': () => ({ body: { ...LAB, ...rules } }) });
+    expect((await run(['lab', 'status', '--url', url])).out).toContain(
+      'node-1: own rule "no spam", from block 3\n  refused: block 5 and all on top of it (spam\\u{7}), and 1 other branch\n',
+    );
+  });
 
   it('limits the payments per block, and lists that limit only while it is set', async () => {
     let { mining } = LAB;
@@ -197,43 +206,27 @@ describe('lab', () => {
     ]);
   });
 
-  it('sends a change itself to a node that the addressed node could not reach', async () => {
-    const urls: string[] = [];
-    const lab = (): LabView => ({ ...LAB, cluster: null, nodes: urls });
-    let isHealed = false;
-    const missed = () => [{ url: urls[1], nodeId: 'node-2', reason: 'unknown authority' }];
-    urls.push(
-      await serve({
-        'GET /lab': () => ({ body: lab() }),
-        'GET /lab/nodes': () => ({
-          body: { nodes: urls.map((url, i) => ({ url, nodeId: `node-${i + 1}`, key: null, problem: null })) },
-        }),
-        'POST /lab/heal': () => ({ body: { ...lab(), missed: missed() } }),
-      }),
-      await serve({
-        'GET /lab': () => ({ body: { ...lab(), nodeId: 'node-2' } }),
-        'POST /lab/heal': () => ((isHealed = true), { body: lab() }),
-      }),
-    );
-    expect(await run(['lab', 'heal', '--url', urls[0]!])).toMatchObject({ code: 0, err: '' });
-    expect(isHealed).toBe(true);
-  });
-
   it.each([
-    ['names a node that misses', true, 'minichain: warning: node-2 has missed this change: it is busy\n'],
-    ['does not name a node that gets', false, ''],
-  ])('%s a change when it is repeated through the relay', async (_, missesAgain, err) => {
+    ['partition node-1', 0, 'warning: node-2 has missed this change: it is busy'],
+    ['mining off node-2', 1, 'node-2 cannot do this: it is busy'],
+  ])('%s sends one request, and names the node that has missed it', async (words, code, message) => {
     const other = { url: await serve({}), nodeId: 'node-2' };
     const lab: LabView = { ...LAB, cluster: null, nodes: [other.url] };
-    const missed = [{ ...other, reason: 'it is busy' }];
+    const change = vi.fn<() => { body: LabView }>(() => ({
+      body: { ...lab, missed: [{ ...other, reason: 'it is busy' }] },
+    }));
     const url = await serve({
       'GET /lab': () => ({ body: lab }),
       'GET /lab/nodes': () => ({ body: { nodes: [{ ...other, key: null, problem: null }] } }),
       'GET /lab/via/node-2/lab': () => ({ body: { ...lab, nodeId: 'node-2' } }),
-      'POST /lab/partition': () => ({ body: { ...lab, missed } }),
-      'POST /lab/via/node-2/lab/partition': () => ({ body: { ...lab, missed: missesAgain ? missed : [] } }),
+      'POST /lab/partition': change,
+      'POST /lab/mining': change,
     });
-    expect(await run(['lab', 'partition', 'node-1', '--url', url])).toMatchObject({ code: 0, err });
+    expect(await run(['lab', ...words.split(' '), '--url', url])).toMatchObject({
+      code,
+      err: `minichain: ${message}\n`,
+    });
+    expect(change).toHaveBeenCalledOnce();
   });
 
   it.each([

@@ -1,15 +1,17 @@
 import { MAX } from '../../client/lab/lab-limits.js';
 import type { LabCall } from '../lab/page/calls.js';
-import { perform } from '../lab/page/send-calls.js';
+import { missedText, perform } from '../lab/page/send-calls.js';
 
 let expectedDown: readonly string[] = [];
 
 /**
  * Changes the network for a chapter.
- * @throws MinichainError
+ * @throws MinichainError, or an Error if a node has missed the change.
  */
-export function arrange(calls: readonly LabCall[]): Promise<void> {
-  return perform(calls.map(withMaxDuration));
+export async function arrange(calls: readonly LabCall[]): Promise<void> {
+  // A node that has never responded takes no part in the lesson.
+  const missed = (await perform(calls.map(withMaxDuration))).filter(({ nodeId }) => nodeId !== null);
+  if (missed.length > 0) throw new Error(missedText(missed));
 }
 
 /** Names the nodes that the chapter kills, or lets the reader kill. It replaces the earlier list. */

@@ -87,7 +87,7 @@ export async function mineLike(mining: Mining): Promise<void> {
   const rate = mining === 'off' ? 0 : Math.max(1, Math.round(triesPerBlock.peek() / mining.seconds / running.length));
   // The lease of an earlier page may still limit the payments in a block.
   const settings = { mode: mining === 'off' ? mining : mining.mode, hashRate: rate, maxPayments: 0 };
-  await arrange(running.flatMap((node) => setMining(node, settings)));
+  await arrange(setMining({ ...settings, nodes: 'all' }));
 }
 
 export function hasLimits(): boolean {

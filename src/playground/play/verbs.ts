@@ -8,6 +8,7 @@ import { CHEATS, COIN_CHEATS, MAX, MINING_MODES } from '../../client/lab/lab-lim
 import { SHAPES } from '../../client/lab/lab-shapes.js';
 import { CliError, EXIT } from '../../cli/kit/exit.js';
 import { plural, printable } from '../../cli/kit/output/format.js';
+import { causeOf } from '../../cli/kit/ask/find-node.js';
 import { limitText } from '../lab/limit-text.js';
 import { shapeText } from '../lab/shape-text.js';
 import { CONDITIONS, quote, type Condition } from './conditions.js';
@@ -92,18 +93,21 @@ const setLimit = verb(
     on: running,
   }),
   async ({ limit: max, break_away: breakAway, on }, stage, who) => {
-    const plan = await stage.setLimit(on, { max, breakAway });
-    if (plan.kind === 'ready') return `${who(on)}: ${limitText(plan.limit)}`;
-    if (plan.kind === 'no-others') throw new CliError('no node is left to break away from', EXIT.failed);
-    const step = `{ limit = ${max}, on = ${JSON.stringify(plan.nodeIds)} }`;
-    throw new CliError(`the other nodes need that limit first: add the step ${step}`, EXIT.failed);
+    const limit = await stage.setLimit(on, { max, breakAway }).catch((error: unknown) => {
+      const { code, problem } = causeOf(error) ?? {};
+      if (code === 'no-others') throw new CliError('no node is left to break away from', EXIT.failed);
+      if (code !== 'others-lack-limit') throw error;
+      const step = `{ limit = ${max}, on = ${JSON.stringify(problem?.['nodeIds'])} }`;
+      throw new CliError(`the other nodes need that limit first: add the step ${step}`, EXIT.failed);
+    });
+    return `${who(on)}: ${limitText(limit)}`;
   },
 );
 
 const liftLimit = verb(
   ({ running }) => ({ limit: z.literal('off'), on: running }),
   async ({ on }, stage, who) => {
-    await Promise.all(on.map((nodeId) => stage.ask(nodeId, 'POST /lab/limit', { body: { max: null } })));
+    await stage.setLimit(on, { max: null });
     return `${who(on)}: ${limitText(undefined)}`;
   },
 );
@@ -145,7 +149,7 @@ export const VERBS: Readonly<Record<string, ReadAction>> = {
       hash_rate: whole(0, MAX.hashRate).default(0),
     }),
     async ({ mining, on, hash_rate: hashRate }, stage, who) => {
-      await stage.setMining(on, { mode: mining, hashRate });
+      await stage.setMining({ mode: mining, hashRate, nodes: on });
       const what = { off: 'only when a step says so', entries: 'what is posted', always: 'all the time' }[mining];
       const each = on.length === 1 ? '' : ' each';
       const pace = hashRate === 0 ? '' : `, at most ${plural(hashRate, 'hash', 'hashes')} a second${each}`;

@@ -240,6 +240,9 @@ function refusal(error: MinichainError, detail: string, tokenHint: string, prefi
     const command = `minichain token add NAME --scope ${printable(String(scope), 16)}`;
     return new CliError(`${message}; the node's operator creates such a token with \`${command}\``, EXIT.failed);
   }
+  // A command sends only the keys that its own version has.
+  if (status === 400 && detail.includes('unknown key '))
+    return new CliError(`${message}; the node needs an upgrade`, EXIT.failed);
   const isRedirect = status! >= 300 && status! <= 399;
   return new CliError(isRedirect ? `${message}: check --url` : message, EXIT.failed);
 }

@@ -60,7 +60,7 @@ it('the node leaves mining to the guests and resumes its configured mining a min
 
 it('a mining mode set in the lab applies whether or not guests mine', async () => {
   const lab = node.app.get(LabService);
-  await lab.setMining({ mode: 'always', hashRate: 1 });
+  await lab.change({ kind: 'mining', nodes: 'all', mode: 'always', hashRate: 1 });
   await work(room.join({ code: 'K7M2', name: 'Ada' }));
   expect(lab.view().mining.mode).toBe('always');
   await network.pass(61_000);

@@ -15,6 +15,13 @@ import { checkKnown } from './plan-groups.js';
  */
 const MAX_REMEMBERED = 100;
 
+export interface OtherNode {
+  readonly nodeId: string;
+  readonly url: string;
+  /** Why the node is known to be absent, or null. */
+  readonly problem: string | null;
+}
+
 /** Knows which nodes belong to the lab, and sends requests to the cluster that runs them, if there is one. */
 @Injectable()
 export class LabNetwork {
@@ -66,7 +73,7 @@ export class LabNetwork {
 
   get known(): ReadonlySet<string> {
     const clusterIds = this.cluster?.state?.nodes.map(({ nodeId }) => nodeId);
-    return new Set([this.config.node.nodeId, ...(clusterIds ?? [...this.listedIds, ...this.peerIds])]);
+    return new Set([this.ownId, ...(clusterIds ?? [...this.listedIds, ...this.peerIds])]);
   }
 
   /** The present and the recent peers of this node, in the lab or outside it. */
@@ -89,7 +96,23 @@ export class LabNetwork {
   }
 
   get clusterIds(): string[] {
-    return this.cluster?.state?.nodes.map(({ nodeId }) => nodeId) ?? [this.config.node.nodeId];
+    return this.cluster?.state?.nodes.map(({ nodeId }) => nodeId) ?? [this.ownId];
+  }
+
+  get ownId(): string {
+    return this.config.node.nodeId;
+  }
+
+  /** The lab's other nodes. Without a cluster, these are as current as the last `LabNodes.find`. */
+  get others(): OtherNode[] {
+    const ofCluster = this.cluster?.state?.nodes.map(({ nodeId, url, state }) => ({
+      nodeId,
+      url,
+      problem: state === 'running' ? null : `it ${state === 'ended' ? 'has' : 'is'} ${state}`,
+    }));
+    return (ofCluster ?? this.labNodes.listed).flatMap(({ nodeId, url, problem }) =>
+      nodeId === null || this.isOwn(nodeId) ? [] : { nodeId, url, problem },
+    );
   }
 
   get listedIds(): ReadonlySet<string> {
@@ -101,7 +124,7 @@ export class LabNetwork {
     const others = this.reachesOthers
       ? this.labNodes.listed.flatMap(({ nodeId, problem }) => (problem === null && nodeId !== null ? [nodeId] : []))
       : this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
-    return [...new Set([this.config.node.nodeId, ...others])];
+    return [...new Set([this.ownId, ...others])];
   }
 
   /**
@@ -109,7 +132,7 @@ export class LabNetwork {
    * out.
    */
   isOwn(nodeId: string): boolean {
-    return nodeId === this.config.node.nodeId;
+    return nodeId === this.ownId;
   }
 
   /** @throws HttpProblem unless `nodeId` names another node that this one knows. */

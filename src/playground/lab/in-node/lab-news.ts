@@ -2,6 +2,7 @@ import { plural } from '../../../common/text/words.js';
 import type { LabEvent } from '../../../node/api/events/event-schemas.js';
 import { miningText } from '../mining-text.js';
 import { shapeText } from '../shape-text.js';
+import { isAmong, nodesOf } from '../state/lab-change.js';
 import type { Cause, ClusterNode } from './cluster-port.js';
 import type { LabNetwork } from './lab-network.js';
 import type { LabView, LinkRequest } from './lab-schemas.js';
@@ -11,7 +12,7 @@ export type News = readonly [change: LabEvent['change'], text: string];
 
 /** Describes why the lab's state has changed, unless the change concerns only another node. */
 export function newsOf(cause: Cause, view: LabView, { reachesOthers, clusterIds }: LabNetwork): News | undefined {
-  if ('nodeId' in cause && (cause.nodeId ?? view.nodeId) !== view.nodeId) return undefined;
+  if (!isAmong(nodesOf(cause), view.nodeId)) return undefined;
   const healed = reachesOthers ? 'Network healed' : 'Links of this node healed';
   switch (cause.kind) {
     case 'link':

@@ -121,28 +121,29 @@ export class LabController {
   @HttpCode(200)
   @Administers({ isGuarded: true })
   @ApiOperation({
-    summary: 'Set when and how fast this node mines',
+    summary: 'Set when and how fast this node mines, or the nodes in `nodes`',
     description:
       'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. POST /mine works in every mode.',
   })
   @ApiOkResponse(LAB)
-  async mining(@Body({ schema: miningRequestSchema }) request: MiningRequest): Promise<LabView> {
-    await this.lab.setMining(request);
-    return this.lab.view();
+  mining(
+    @Body({ schema: miningRequestSchema }) request: MiningRequest,
+    @Req() caller: FastifyRequest,
+  ): Promise<LabView> {
+    return this.orders.setMining(request, caller);
   }
 
   @Post('limit')
   @HttpCode(200)
   @Administers({ isGuarded: true })
   @ApiOperation({
-    summary: 'Make this node refuse blocks with too many entries and payments',
+    summary: 'Make this node, or the nodes in `nodes`, refuse blocks with too many entries and payments',
     description:
-      'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. The node chooses its tip again at once. 409 `has-members` or `has-class` on such a network, and 409 `reorg-too-deep` if the node would have to undo more blocks than `max_reorg_depth` allows.',
+      'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. The node chooses its tip again at once. 409 `has-members` or `has-class` on such a network, and 409 `reorg-too-deep` if the node would have to undo more blocks than `max_reorg_depth` allows. With `nodes`: 502 `node-unreachable` if a named node is absent, and 409 `no-others` or `others-lack-limit` if the nodes cannot break away.',
   })
   @ApiOkResponse(LAB)
-  async limit(@Body({ schema: limitRequestSchema }) request: LimitRequest): Promise<LabView> {
-    await this.lab.setLimit(request);
-    return this.lab.view();
+  limit(@Body({ schema: limitRequestSchema }) request: LimitRequest, @Req() caller: FastifyRequest): Promise<LabView> {
+    return this.orders.setLimit(request, caller);
   }
 
   @Post('shares')

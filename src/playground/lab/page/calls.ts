@@ -3,7 +3,7 @@ import type { LinkInput, MiningRequest } from '../../../client/answers.js';
 import { labCalls, type LabRoute } from '../../../client/lab/lab-calls.js';
 import { requestOf, type InputOf } from '../../../client/routes.js';
 import { curlLine } from '../../../page/model/rest.js';
-import { labNodes, labs, labUrl, nodesWithLab, type LabNode } from './lab.js';
+import { labNodes, labs, labUrl, runningNodes, type LabNode } from './lab.js';
 
 export interface LabCall {
   /** The URL of the node. */
@@ -28,7 +28,7 @@ export function curlOf(call: LabCall): string {
 const callsOf = (node?: LabNode) =>
   labCalls((route, input): LabCall[] => [{ node: node?.url ?? labUrl(), route, ...(input as object) }]);
 
-export const { heal, newChain, process, reset, shape, steady, toChain } = callsOf();
+export const { heal, newChain, process, reset, setLimit, setMining, shape, steady, toChain } = callsOf();
 
 const othersOf = (nodeId: string): string[] =>
   labNodes.peek().flatMap((node) => (node.nodeId === nodeId ? [] : [node.nodeId]));
@@ -43,14 +43,15 @@ export function slowAll(node: LabNode, delayMs: number): LabCall[] {
   return othersOf(node.nodeId).flatMap((other) => disturbAt(node, other, { delayMs }));
 }
 
-export const setMining = (node: LabNode, settings: MiningRequest): LabCall[] => callsOf(node).setMining(settings);
-
 export const mineOne = ({ url }: LabNode): LabCall[] => [{ node: url, route: 'POST /mine' }];
 
 /** Undoes `steady`. A node that knows no earlier settings then mines only posted entries, at full speed. */
 export function endRace(): LabCall[] {
-  return nodesWithLab().flatMap((node) => {
-    const { mode = 'entries', hashRate = 0 } = labs.peek().get(node.nodeId)?.beforeShares ?? {};
-    return setMining(node, { mode, hashRate });
-  });
+  const settingsOf = (nodeId: string): MiningRequest => {
+    const { mode = 'entries', hashRate = 0 } = labs.peek().get(nodeId)?.beforeShares ?? {};
+    return { mode, hashRate };
+  };
+  const nodeIds = runningNodes().map(({ nodeId }) => nodeId);
+  const alike = Map.groupBy(nodeIds, (nodeId) => JSON.stringify(settingsOf(nodeId)));
+  return [...alike.values()].flatMap((nodes) => setMining({ ...settingsOf(nodes[0]!), nodes }));
 }

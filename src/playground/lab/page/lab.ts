@@ -90,11 +90,6 @@ export function watchLab(): void {
 
 export const runningNodes = (): LabNode[] => labNodes.peek().filter(({ state }) => state === 'running');
 
-const withoutLab = new Set<string>();
-
-/** Returns the running nodes whose lab is not known to be off, including nodes that have not reported yet. */
-export const nodesWithLab = (): LabNode[] => runningNodes().filter(({ nodeId }) => !withoutLab.has(nodeId));
-
 /** Returns the URLs to try, in order: the home node if it can respond, then the other nodes. */
 function candidates(): string[] {
   const halted = new Set(labNodes.peek().flatMap(({ url, state }) => (state === 'running' ? [] : [url])));
@@ -195,11 +190,9 @@ async function readNode({ nodeId, url }: LabNode): Promise<boolean> {
     if (state.limit !== undefined || state.ownRule !== undefined) await loadTexts('later');
     // The node may have ended meanwhile.
     if (!labNodes.peek().some((node) => node.nodeId === nodeId)) return true;
-    withoutLab.delete(nodeId);
     readings.value = new Map(labs.peek()).set(nodeId, state);
   } catch (error) {
     if (!isRefusal(error) || error.isTransient) return false;
-    withoutLab.add(nodeId);
     readings.value = new Map([...labs.peek()].filter(([id]) => id !== nodeId));
   }
   return true;

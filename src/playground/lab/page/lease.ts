@@ -5,18 +5,27 @@ import { lab, labNodes, labUrl, readLab, runningNodes } from './lab.js';
 import TicksWorker from './ticks.ts?worker';
 
 export const LEASE = Math.random().toString(36).slice(2);
-const LEASABLE: ReadonlySet<LabCall['route']> = new Set([
-  'POST /lab/partition',
-  'POST /lab/links/:id',
-  'DELETE /lab/links/:id',
-  'POST /lab/heal',
-  'POST /lab/reset',
-  'POST /lab/limit',
-  'POST /lab/mining',
-  'POST /lab/nodes/:id/:verb',
-  'POST /lab/shape',
-  'POST /lab/shares',
-]);
+/** Whether each route takes a lease. */
+const TAKES_LEASE: Readonly<Record<LabCall['route'], boolean>> = {
+  'POST /lab/partition': true,
+  'POST /lab/links/:id': true,
+  'DELETE /lab/links/:id': true,
+  'POST /lab/heal': true,
+  'POST /lab/reset': true,
+  'POST /lab/limit': true,
+  'POST /lab/mining': true,
+  'POST /lab/nodes/:id/:verb': true,
+  'POST /lab/shape': true,
+  'POST /lab/shares': true,
+  'POST /lab/add': false,
+  'POST /lab/chains/:name': false,
+  'POST /lab/check': false,
+  'POST /lab/leases/:id': false,
+  'POST /lab/leases/:id/end': false,
+  'POST /lab/leases/:id/own': false,
+  'POST /lab/new-chain': false,
+  'POST /mine': false,
+};
 let ticks: Worker | undefined;
 
 /** The lease of another tab's lesson, while that owns the lab. */
@@ -31,7 +40,7 @@ export const endLease = (id: string): LabCall[] => [
 
 /** Adds this page's lease to the calls, so that their effects end with the lesson or the page. */
 export function leased(calls: readonly LabCall[]): LabCall[] {
-  return calls.map((call) => (LEASABLE.has(call.route) ? { ...call, lease: LEASE } : call));
+  return calls.map((call) => (TAKES_LEASE[call.route] ? { ...call, lease: LEASE } : call));
 }
 
 /** While a lesson is open, a node that the reader kills with the lab's own buttons must return with the others. */

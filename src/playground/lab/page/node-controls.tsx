@@ -32,7 +32,7 @@ export function NodeControls({ node, isAlone }: { readonly node: LabNode; readon
       {!isUp && <span class="tag">{t(`lab.state.${state}`)}</span>}
       {isUp && <Action {...wordsOf('mine', nodeId)} calls={() => mineOne(node)} />}
       <span class="settings">
-        {isUp && view && <MiningControls node={node} mining={view.mining} />}
+        {isUp && view && <MiningControls nodeId={nodeId} mining={view.mining} />}
         {isUp && !isAlone && <Action {...wordsOf('cut', nodeId)} calls={() => cutOff(nodeId)} />}
       </span>
       {(lab.value?.cluster ?? lab.value?.startedBy) != null && <ProcessButton node={node} />}
@@ -46,7 +46,7 @@ export function NodeControls({ node, isAlone }: { readonly node: LabNode; readon
 }
 
 interface MiningProps {
-  readonly node: LabNode;
+  readonly nodeId: string;
   readonly mining: LabView['mining'];
 }
 
@@ -54,17 +54,17 @@ interface MiningProps {
  * Controls for the mining mode and hash rate. Both show the node's current settings, regardless of which client set
  * them.
  */
-function MiningControls({ node, mining: { mode, hashRate: limit } }: MiningProps): JSX.Element {
-  const { nodeId } = node;
+function MiningControls({ nodeId, mining: { mode, hashRate: limit } }: MiningProps): JSX.Element {
   const isOff = mode === 'off';
   const resumed = isRacing.value ? 'always' : 'entries';
   const rates = [...new Set([...RATES, limit])].toSorted((a, b) => a - b);
-  const set = (rate: number): void => void run(t('lab.rate.done', { nodeId }), setMining(node, { hashRate: rate }));
+  const set = (rate: number): void =>
+    void run(t('lab.rate.done', { nodeId }), setMining({ hashRate: rate, nodes: [nodeId] }));
   return (
     <>
       <Action
         {...wordsOf(isOff ? 'unpause' : 'pause', nodeId)}
-        calls={() => setMining(node, { mode: isOff ? resumed : 'off' })}
+        calls={() => setMining({ mode: isOff ? resumed : 'off', nodes: [nodeId] })}
       />
       {showsDetails.value && (
         <select

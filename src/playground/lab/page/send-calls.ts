@@ -1,10 +1,10 @@
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
-import { ABSENT_MS, whyAbsent } from '../../../client/lab/lab-absence.js';
+import type { MissedNode } from '../../../client/answers.js';
+import { ABSENT_MS } from '../../../client/lab/lab-absence.js';
 import { pause } from '../../../client/http/retry.js';
 import { announce } from '../../../page/model/announce.js';
 import { t } from '../../../page/model/format.js';
 import { shownGenesis } from '../../../page/model/meant-chain.js';
-import { home, homeUrl } from '../../../page/model/network.js';
 import { MinichainError, reasonOf, send, withDetail } from '../../../page/model/rest.js';
 import { inputOf, type LabCall } from './calls.js';
 import { haltedCount, isRefusal, labNodes, readLab } from './lab.js';
@@ -48,21 +48,42 @@ export function showFailure(error: unknown): void {
   failure.value = reasonOf(error);
 }
 
+/** The error codes for a node that is dead or paused. */
+const SILENCES: ReadonlySet<string> = new Set(['unreachable', 'node-unreachable', 'timeout']);
+
+function failureText(error: unknown, calls: readonly LabCall[]): string {
+  if (!(error instanceof MinichainError)) return reasonOf(error);
+  const { code, problem } = error;
+  const addressee = labNodes.peek().find(({ url }) => calls.every(({ node }) => node === url));
+  const node = (problem['nodeId'] as string | undefined) ?? addressee?.nodeId;
+  if (SILENCES.has(code) && node !== undefined) {
+    return [t('lab.silent', { node }), ...(code === 'timeout' ? [t('ui.mayHaveArrived')] : [])].join(' ');
+  }
+  if (code === 'no-others') return t('limit.noOthers');
+  if (code !== 'others-lack-limit') return reasonOf(error);
+  return t('limit.othersFirst', { who: problem['nodeIds'] as string[], max: Number(problem['max']) });
+}
+
+export function missedText(missed: readonly MissedNode[]): string {
+  const texts = missed.map(({ nodeId, url, reason }) => withDetail(t('lab.missed', { node: nodeId ?? url }), reason));
+  return texts.join(' ');
+}
+
 /** Sends the requests in sequence, then announces `done`, or shows the lab's error or the nodes that were missed. */
 export async function run(done: string, calls: readonly LabCall[]): Promise<void> {
   clearOutcome();
   try {
     if (calls.some(({ route }) => !HARMLESS.has(route)) && !(await endOtherLesson())) return;
-    const { missed } = await sendAll(withLeasedKills(calls));
+    const missed = await sendAll(withLeasedKills(calls));
     // An absent node has already delayed the button, and would delay this read too.
     await Promise.race([readLab(), pause(missed.length === 0 ? REFRESH_MS : 0, undefined)]);
     if (missed.length === 0) announce(done);
-    else failure.value = missed.join(' ');
+    else failure.value = missedText(missed);
   } catch (error) {
     const needsCluster = isRefusal(error) && error.code === 'no-cluster';
     const command = commandFor(error);
     if (needsCluster || command !== undefined) instead.value = { command };
-    else showFailure(error);
+    else failure.value = failureText(error, calls);
     void readLab();
   }
 }
@@ -80,60 +101,24 @@ export async function endOtherLesson(isAgreed = false): Promise<boolean> {
   return true;
 }
 
-/** The error codes for a node that is dead, paused or without the lab. */
-const ABSENCES: ReadonlySet<string> = new Set(['unreachable', 'node-unreachable', 'timeout', 'not-found']);
-
-interface Outcome {
-  /** A sentence for each node that has not applied a request. */
-  readonly missed: readonly string[];
-  /** The first failure of a request whose own node is absent. */
-  readonly absence: MinichainError | undefined;
-}
-
 /**
- * Sends the requests in sequence. If a node is absent, the others still get theirs.
- * @throws MinichainError if a node refuses.
- */
-async function sendAll(calls: readonly LabCall[]): Promise<Outcome> {
-  const missed = new Map<string, string>();
-  const absent = new Map<string, MinichainError>();
-  for (const call of calls) {
-    const nodeId = nodeIdAt(call.node);
-    if (absent.has(nodeId)) continue;
-    try {
-      const answer = await send(call.node, call.route, inputOf(call), { absentMs: ABSENT_MS });
-      for (const other of ('missed' in answer && answer.missed) || []) {
-        const node = other.nodeId ?? other.url;
-        missed.set(node, withDetail(t('lab.missed', { node }), other.reason));
-      }
-    } catch (error) {
-      if (!(error instanceof MinichainError) || !ABSENCES.has(error.code)) throw error;
-      absent.set(nodeId, error);
-      missed.set(nodeId, absenceText(nodeId, error));
-    }
-  }
-  return { missed: [...missed.values()], absence: absent.values().next().value };
-}
-
-function absenceText(node: string, error: MinichainError): string {
-  if (error.code === 'not-found') return withDetail(t('lab.missed', { node }), whyAbsent(error));
-  const silent = t('lab.silent', { node });
-  return error.code === 'timeout' ? `${silent} ${t('ui.mayHaveArrived')}` : silent;
-}
-
-function nodeIdAt(url: string): string {
-  return labNodes.peek().find((node) => node.url === url)?.nodeId ?? home.peek()?.nodeId ?? homeUrl();
-}
-
-/**
- * Sends the requests of a tutorial chapter with this page's lease, then reads the resulting lab state.
+ * Sends the requests in sequence, and returns the nodes that have missed one of them.
  * @throws MinichainError
  */
-export async function perform(calls: readonly LabCall[]): Promise<void> {
-  try {
-    const { absence } = await sendAll(leased(calls));
-    if (absence !== undefined) throw absence;
-  } finally {
-    await readLab();
+async function sendAll(calls: readonly LabCall[]): Promise<MissedNode[]> {
+  const missed = new Map<string, MissedNode>();
+  for (const call of calls) {
+    const answer = await send(call.node, call.route, inputOf(call), { absentMs: ABSENT_MS });
+    for (const node of ('missed' in answer && answer.missed) || []) missed.set(node.url, node);
   }
+  return [...missed.values()];
+}
+
+/**
+ * Sends the requests of a chapter with this page's lease, then reads the resulting lab state.
+ * @returns the nodes that have missed a request.
+ * @throws MinichainError
+ */
+export function perform(calls: readonly LabCall[]): Promise<MissedNode[]> {
+  return sendAll(leased(calls)).finally(readLab);
 }

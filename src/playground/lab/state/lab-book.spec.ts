@@ -22,7 +22,7 @@ beforeEach(() => {
 
 const read = <S extends Subject>(nodeId: string, subject: S) => valueOf(book.stateOf(nodeId).settings, subject);
 const setMode = (nodeId: string | undefined, mode: 'off' | 'always', lease?: string): void =>
-  book.apply({ kind: 'mining', nodeId, mode, lease });
+  book.apply({ kind: 'mining', nodes: nodeId === undefined ? 'all' : [nodeId], mode, lease });
 const cut = (peerId: string, seconds: number, lease?: string): void =>
   book.apply({ kind: 'link', nodeId: 'a', peerId, fault: { cut: true, seconds }, lease });
 const cutPeers = (): string[] => allOf(book.stateOf('a').settings, 'link').map(({ value }) => value.peerId);
@@ -132,7 +132,7 @@ it("ends only the former owner's changes when another lease takes the lab", asyn
 
 it('keeps the first limit below the first height at which a node has broken away', () => {
   const limits = [1, 3, 5].map((fromHeight) => ({ max: 2, fromHeight, breakAway: fromHeight > 1 }));
-  for (const limit of limits) book.apply({ kind: 'limit', nodeId: 'a', limit });
+  for (const limit of limits) book.apply({ kind: 'limit', nodes: ['a'], limit });
   expect(read('a', 'limit')?.rules).toEqual([
     { fromHeight: 1, toHeight: 2, maxTransactions: 2 },
     { fromHeight: 5, toHeight: 5, minTransactions: 3 },

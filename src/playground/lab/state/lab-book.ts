@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../node/base/common/time/clock.js';
-import type { LabChange } from './lab-change.js';
+import { isAmong, type LabChange, type Nodes } from './lab-change.js';
 import {
   allOf,
   isLinkFault,
@@ -168,39 +168,38 @@ export class LabBook {
     }
   }
 
-  #setMining({ nodeId, mode, hashRate, maxPayments, lease }: Change<'mining'>): void {
-    if (maxPayments !== undefined) this.#set(nodeId, () => ({ subject: 'maxPayments', value: maxPayments, lease }));
+  #setMining({ nodes, mode, hashRate, maxPayments, lease }: Change<'mining'>): void {
+    if (maxPayments !== undefined) this.#set(nodes, () => ({ subject: 'maxPayments', value: maxPayments, lease }));
     if (mode === undefined && hashRate === undefined) return;
     // The rates that the nodes keep must be in proportion, also for a node that happens to be down.
-    if (nodeId === undefined) this.#divideHashRate(this.#nodeIds);
-    // The last running node to leave a race takes the others with it. Otherwise they would race alone when they start.
+    if (nodes === 'all') this.#divideHashRate(this.#nodeIds);
+    // The last running nodes to leave a race take the others with them. Otherwise those would race alone when they start.
     const racers = this.#everyone.filter((id) => valueOf(this.#list.of(id), 'race'));
-    const isLast = racers.includes(nodeId!) && racers.every((id) => id === nodeId || !this.#runningIds.includes(id));
-    for (const id of isLast ? racers : [nodeId]) {
-      this.#set(id, () => ({ subject: 'race', value: null, lease }));
-      if (mode !== undefined) this.#set(id, () => ({ subject: 'mode', value: mode, lease }));
-      if (hashRate !== undefined) this.#set(id, () => ({ subject: 'hashRate', value: { perSecond: hashRate }, lease }));
-    }
+    const staying = racers.filter((id) => !isAmong(nodes, id));
+    const endsRace = staying.length < racers.length && !staying.some((id) => this.#runningIds.includes(id));
+    const leaving = endsRace && nodes !== 'all' ? [...nodes, ...staying] : nodes;
+    this.#set(leaving, () => ({ subject: 'race', value: null, lease }));
+    if (mode !== undefined) this.#set(leaving, () => ({ subject: 'mode', value: mode, lease }));
+    if (hashRate === undefined) return;
+    this.#set(leaving, () => ({ subject: 'hashRate', value: { perSecond: hashRate }, lease }));
   }
 
-  #setLimit({ nodeId, limit, lease }: Change<'limit'>): void {
-    this.#set(nodeId, (former) => ({
+  #setLimit({ nodes, limit, lease }: Change<'limit'>): void {
+    this.#set(nodes, (former) => ({
       subject: 'limit',
       value: limit && limitOf(limit, valueOf(former, 'limit')),
       lease,
     }));
   }
 
-  /** Sets something on one node or on all. Once every node has the same setting, added nodes get it too. */
-  #set(nodeId: string | undefined, settingAfter: (former: readonly Setting[]) => Setting): void {
-    if (nodeId === undefined) {
-      for (const id of this.#everyone) this.#list.add({ ...settingAfter(this.#list.of(id)), nodeId: id });
-      return;
+  /** Once every node has the same setting, added nodes get it too. */
+  #set(nodes: Nodes, settingAfter: (former: readonly Setting[]) => Setting): void {
+    for (const nodeId of new Set(nodes === 'all' ? this.#everyone : nodes)) {
+      const setting = settingAfter(this.#list.of(nodeId));
+      this.#list.add({ ...setting, nodeId });
+      const hasIt = (id: string): boolean =>
+        isDeepStrictEqual(allOf(this.#list.of(id), setting.subject).at(-1), { ...setting, nodeId: id });
+      if (nodes !== 'all' && this.#nodeIds.every(hasIt)) this.#list.add({ ...setting, nodeId: NEWCOMER });
     }
-    const setting = settingAfter(this.#list.of(nodeId));
-    this.#list.add({ ...setting, nodeId });
-    const hasIt = (id: string): boolean =>
-      isDeepStrictEqual(allOf(this.#list.of(id), setting.subject).at(-1), { ...setting, nodeId: id });
-    if (this.#nodeIds.every(hasIt)) this.#list.add({ ...setting, nodeId: NEWCOMER });
   }
 }

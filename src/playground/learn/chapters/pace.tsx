@@ -4,7 +4,7 @@ import { t } from '../../../page/model/format.js';
 import { home, homeUrl } from '../../../page/model/network.js';
 import { request } from '../../../page/model/rest.js';
 import { newChain, setMining, steady } from '../../lab/page/calls.js';
-import { labNodes, labs } from '../../lab/page/lab.js';
+import { miningSettings } from '../../lab/page/lab.js';
 import { PacePanel, type PaceMark } from '../../../page/panels/pace-panel.jsx';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
@@ -72,9 +72,9 @@ function play(): Play {
         button: t('learn.pace.double'),
         async act() {
           before = await read(INTERVAL);
-          const running = labNodes.peek().filter(({ state }) => state === 'running');
-          const rateOf = (nodeId: string): number => labs.peek().get(nodeId)?.mining.hashRate ?? 1;
-          await arrange(running.flatMap((node) => setMining(node, { hashRate: 2 * rateOf(node.nodeId) })));
+          // The nodes have equal shares.
+          const [mining] = miningSettings.peek().values();
+          await arrange(setMining({ hashRate: 2 * (mining?.hashRate ?? 1), nodes: 'all' }));
           doubled.value = { afterHeight: height(), label: t('learn.pace.doubled') };
         },
         hasHappened: () => true,

@@ -4,7 +4,7 @@ import { pause } from '../../../client/http/retry.js';
 import { t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import { request, send } from '../../../page/model/rest.js';
-import { setLimit } from '../../lab/page/set-limit.js';
+import { setLimit } from '../../lab/page/calls.js';
 import { arrange } from '../arrange.js';
 import { until } from '../until.js';
 import { branchOf, heightOf, liveNode, liveNodes, mineAt, namesOf, type LiveNode } from '../world.js';
@@ -61,7 +61,7 @@ export class Contest {
 
   /** @throws MinichainError */
   async limit(nodes: readonly LiveNode[], breakAway = false): Promise<void> {
-    await arrange(setLimit(namesOf(nodes), { max: MAX, breakAway }));
+    await arrange(setLimit({ max: MAX, breakAway, nodes: namesOf(nodes) }));
     this.startHeight.value = heightOf(this.minerOf('small'));
   }
 

@@ -6,7 +6,6 @@ import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import { rereader } from '../../../../page/model/rereader.js';
 import { setMining, type LabCall } from '../../../lab/page/calls.js';
-import { labNodes } from '../../../lab/page/lab.js';
 import { perform } from '../../../lab/page/send-calls.js';
 import type { Chapter, Play } from '../../chapter.js';
 import { Slider } from '../../slider.jsx';
@@ -212,7 +211,7 @@ function LimitedQueue({ onLeave, ...props }: FeeQueueProps & { readonly onLeave:
 }
 
 function limitPayments(maxPayments: number): LabCall[] {
-  return labNodes.peek().flatMap((node) => (node.state === 'running' ? setMining(node, { maxPayments }) : []));
+  return setMining({ maxPayments, nodes: 'all' });
 }
 
 function inputsOf({ from, amountCents, feeCents, inputs }: Plan): Share[] {
