@@ -53,6 +53,7 @@ export type {
   NewChainInput,
   PartitionInput,
   ProcessInput,
+  RemoveInput,
   ShapeInput,
   ShapeView,
   SharesInput,

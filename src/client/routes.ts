@@ -40,6 +40,7 @@ import type {
   Peers,
   ProcessInput,
   ProofQuery,
+  RemoveInput,
   Acknowledgement,
   ListAcknowledgement,
   ShapeInput,
@@ -208,6 +209,8 @@ export interface Routes {
   'POST /lab/chains/:name': { answer: LabView };
   'POST /lab/nodes/:id/:verb': { body?: ProcessInput; answer: LabView };
   'POST /lab/add': { body?: AddInput; answer: LabView };
+  'POST /lab/nodes/:id/remove': { body?: RemoveInput; answer: LabView };
+  'POST /lab/leave': { answer: LabView };
   'POST /lab/heal': { answer: LabView };
   'POST /lab/reset': { answer: LabView };
   'GET /class': { answer: ClassView };

@@ -6,9 +6,9 @@ import { join } from 'node:path';
 import { brotliDecompressSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Members } from '../../src/log/node/members/members-schemas.js';
-import { AddedData } from '../../src/playground/cluster/folders/added-data.js';
+import { findAddedFolders } from '../../src/playground/cluster/folders/added-folders.js';
 import { KeptChains } from '../../src/playground/cluster/chains/kept-chains.js';
-import { planCluster } from '../../src/playground/cluster/plan/plan-cluster.js';
+import { planCluster, planNode } from '../../src/playground/cluster/plan/plan-cluster.js';
 import { run } from '../support/cli-rig.js';
 import type { NodeProcess } from '../support/node-process.js';
 import { useSharedProcesses } from '../support/node-processes.js';
@@ -226,15 +226,16 @@ describe.each(ARCHIVES)('the data in %s', (name) => {
   }
 
   if (abandonedEntryId !== undefined) {
-    it("has an added node's folder, whose entry is handed over", async () => {
-      const added = new AddedData(() => undefined);
-      await added.adopt(at('abandoned'));
-      expect(await added.retire()).toEqual([]);
-      expect(readdirSync(at('abandoned'))).toEqual(['node1']);
-      const settings = { NETWORK_NAME: 'minichain', NODE_DATA_DIR: at('abandoned/node1') };
-      const heir = await processes.create('node-1', settings);
-      await heir.spawn().ready();
-      expect(await heir.get(`/transactions/${abandonedEntryId}`)).toMatchObject({ id: abandonedEntryId });
+    it("has an added node's folder, which belongs to the first chain", async () => {
+      const first = await processes.create('node-1', { NETWORK_NAME: 'minichain' });
+      const env = Object.fromEntries(
+        Object.entries(first.settings).map(([name, value]) => [`MINICHAIN_${name}`, value]),
+      );
+      const folders = findAddedFolders([at('abandoned')], planNode(undefined, env).config);
+      expect(folders).toMatchObject([{ nodeId: 'node-2' }]);
+      const added = await processes.create('node-2', { NETWORK_NAME: 'minichain', NODE_DATA_DIR: folders[0]!.path });
+      await added.spawn().ready();
+      expect(await added.get(`/transactions/${abandonedEntryId}`)).toMatchObject({ id: abandonedEntryId });
     });
   }
 });

@@ -131,8 +131,13 @@ describeWithEngine("Compose's service lab", () => {
     await expect.poll(() => lab.scraped(), POLL).toEqual([3, 3]);
 
     await lab.compose('up -d lab');
-    await expect.poll(() => lab.minichain('search "only on"'), POLL).toContain('only on node-4');
     await lab.expectAllRunning();
+    expect(await lab.minichain('lab status')).toMatch(/^node-4 +stopped/m);
+    expect(await lab.scraped()).toEqual([3, 3]);
+    await lab.minichain('lab start node-4');
+    await expect.poll(() => lab.minichain('search "only on"'), POLL).toContain('only on node-4');
+    await lab.minichain('lab remove node-4');
+    await expect.poll(() => lab.scraped(), POLL).toEqual([3, 3]);
 
     // The response comes before the nodes stop, so the kill hits the change.
     const response = await fetch(`${lab.project.url('node1')}/lab/new-chain`, {

@@ -92,6 +92,8 @@ const RESPONSES = {
   'DELETE /lab/links/:id': labSchema,
   'POST /lab/mining': labSchema,
   'POST /lab/limit': labSchema,
+  'POST /lab/leave': labSchema,
+  'POST /lab/nodes/:id/remove': labSchema,
   'POST /lab/shares': labSchema,
   'POST /lab/leases/:id': labSchema,
   'POST /lab/leases/:id/own': labSchema,
@@ -145,6 +147,7 @@ const BODIES = {
   'POST /lab/shares': ['shares', 'seconds', 'lease'],
   'POST /lab/shape': ['name', 'delayMs', 'lease'],
   'POST /lab/add': ['count', 'via'],
+  'POST /lab/nodes/:id/remove': ['force'],
   'POST /lab/new-chain': [
     'difficulty',
     'retargetInterval',

@@ -60,7 +60,7 @@ describe('an added node', () => {
     const { code, text } = await lab(1, 'add --via node-3');
     expect([code, text]).toEqual([0, expect.stringMatching(/^node-4 +http:\S+ +node-3 +\d +\d/m)]);
     expect(text).toMatch(new RegExp(`^${cluster.p2pAddress(3)} +node-3 +its settings +yes$`, 'm'));
-    expect(text).toContain('Added nodes are temporary');
+    expect(text).toContain('An added node stops when');
     await linked(4, 1, 2, 3);
     await cluster.agree(tip, 4);
     expect(cluster.output.match(/ is up: /g)).toHaveLength(4);
@@ -208,18 +208,28 @@ describe('added nodes', () => {
     expect(statesOf(await cluster.lab(1)).slice(3)).toEqual(['node-4 running', 'node-5 ended', 'node-6 ended']);
   });
 
-  it('end with the chain, also if one of them asks for the change while no other node runs', async () => {
+  it('stop with the chain, also if one of them asks for the change while no other node runs', async () => {
     for (const n of [1, 2, 3]) await cluster.post(4, `/lab/nodes/node-${n}/kill`);
     expect(await lab(4, 'new-chain')).toMatchObject({ code: 0 });
     expect(statesOf(await cluster.lab(1))).toEqual(['node-1 running', 'node-2 running', 'node-3 running']);
-    expect(addedDirectories()).toEqual([]);
+    expect((await cluster.lab(1)).cluster!.stopped).toBeUndefined();
     expect(await lab(1, 'chain minichain')).toMatchObject({ code: 0 });
     await linked(1, 2, 3);
     expect(await knownBy(1)).toEqual(['node-2', 'node-3']);
+    expect((await cluster.lab(1)).cluster!.stopped).toEqual(['node-4', 'node-5', 'node-6']);
   });
 
-  it('leave nothing behind a killed cluster, and the next start saves their entries', async () => {
-    await add(1);
+  it('are listed as stopped, and neither count as down nor start at a reset', async () => {
+    const { code, text } = await lab(1, 'reset');
+    expect([code, text]).toEqual([0, expect.stringMatching(/^node-4 +stopped +-$/m)]);
+    expect(text).not.toContain('warning');
+    expect(statesOf(await cluster.lab(1))).toHaveLength(3);
+    expect(await (await fetch(`${cluster.url(1)}/metrics`)).text()).not.toContain('minichain_lab_nodes{id="node-4"');
+    expect(await lab(1, 'kill node-4')).toMatchObject({ code: 1, text: expect.stringContaining('is not running') });
+  });
+
+  it('come back after a killed cluster, with their keys and entries, and on free ports', async () => {
+    await lab(1, 'start node-4');
     await linked(4, 1, 2, 3);
     const { key } = await cluster.get<Status>(4, '/status');
     await cluster.post(1, '/lab/partition', { groups: [['node-4']] });
@@ -228,18 +238,20 @@ describe('added nodes', () => {
     await cluster.post(1, '/lab/nodes/node-4/pause');
     await cluster.kill();
     cluster = await cluster.startAgain();
-    expect(addedDirectories()).toEqual([]);
-    expect(await cluster.get(1, `/transactions/${id}`)).toMatchObject({ id });
+    expect(cluster.output).toContain('This chain has 3 added nodes, now stopped');
     expect(await knownBy(2)).toEqual(['node-1', 'node-3']);
-    await add(1);
-    await linked(4, 1, 2, 3);
-    expect((await cluster.get<Status>(4, '/status')).key).not.toBe(key);
+    expect(await add(1)).toMatchObject([{ nodeId: 'node-7', url: cluster.url(4) }]);
+    expect(await lab(1, 'start node-4')).toMatchObject({ code: 0 });
+    expect(await cluster.get<Status>(5, '/status')).toMatchObject({ nodeId: 'node-4', key });
+    await waitFor('node-1 has the entry', async () => (await fetch(`${cluster.url(1)}/transactions/${id}`)).ok);
   });
 
-  it('end at Ctrl-C while they start', async () => {
+  it('stop at Ctrl-C while they start, and get other ids if configured nodes have theirs', async () => {
     await add(1, { count: 2 });
     expect(await cluster.stop()).toBe(0);
-    expect(cluster.output).toContain('stopping 6 nodes');
-    expect(addedDirectories()).toEqual([]);
+    expect(cluster.output).toContain('stopping 7 nodes');
+    expect(addedDirectories()).toHaveLength(6);
+    cluster = await ClusterProcess.start(directory.path, { mayGrow: true, options: ['--nodes', '4'] });
+    expect((await cluster.lab(1)).cluster!.stopped).toEqual([5, 6, 7, 8, 9, 10].map((n) => `node-${n}`));
   });
 });

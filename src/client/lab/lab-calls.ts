@@ -51,6 +51,8 @@ export function labCalls<T>(ask: <R extends LabRoute>(route: R, input: InputOf<R
       ask('POST /lab/shares', { body: { shares, seconds } }),
     process: (id: string, verb: string, body?: ProcessInput) =>
       ask('POST /lab/nodes/:id/:verb', { params: { id, verb }, body }),
+    /** Deletes an added node and its data. */
+    remove: (id: string, force?: boolean) => ask('POST /lab/nodes/:id/remove', { params: { id }, body: { force } }),
     /** Starts a new, empty chain with these rules on all nodes. The old chain is kept. */
     newChain: (body: NewChainInput = {}) => ask('POST /lab/new-chain', { body }),
     toChain: (name: string) => ask('POST /lab/chains/:name', { params: { name } }),

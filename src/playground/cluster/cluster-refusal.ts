@@ -15,6 +15,8 @@ export class ClusterRefusal extends Error {
       | 'last-node'
       | 'cluster-stopping'
       | 'cannot-add'
+      | 'cannot-remove'
+      | 'node-leaving'
       | 'unknown-chain'
       | 'class-running'
       | 'chain-changing',
@@ -28,6 +30,14 @@ export class ClusterRefusal extends Error {
 
 export function chainChanging(): ClusterRefusal {
   return new ClusterRefusal('chain-changing', 'the nodes are switching to another chain: try again in a few seconds');
+}
+
+export function notRunning(nodeId: string, startCommand: string): ClusterRefusal {
+  return new ClusterRefusal('not-running', `${nodeId} is not running: start it with \`${startCommand}\``);
+}
+
+export function beingRemoved(nodeId: string): ClusterRefusal {
+  return new ClusterRefusal('node-leaving', `${nodeId} is being removed: try again in a few seconds`);
 }
 
 export function classRunning(): ClusterRefusal {

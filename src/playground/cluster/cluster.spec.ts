@@ -24,7 +24,7 @@ function start() {
   return { cluster, kill, check, write, end: () => resolve({ code: 0, signal: null }) };
 }
 
-it('outlasts a moment at which no container runs its node, as in a handover', async () => {
+it('outlasts a moment at which no container runs its node, as in a change of chain', async () => {
   const { cluster, end } = start();
   const ending = cluster.hold(() => cluster.endAll());
   end();

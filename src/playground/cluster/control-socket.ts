@@ -8,6 +8,7 @@ import { makeDirectory } from '../../common/files/make-directory.js';
 import { z } from 'zod';
 import { CliError, EXIT } from '../../cli/kit/exit.js';
 import type { Cluster, ClusterNodeView } from './cluster.js';
+import type { ClusterLab } from './cluster-lab.js';
 import { ClusterRefusal, refusalOf } from './cluster-refusal.js';
 import { jsonLine, readJsonLine } from './json-lines.js';
 import { startNode } from './processes/until-up.js';
@@ -38,8 +39,8 @@ type ControlResponse = { readonly nodes: ClusterNodeView[] } | { readonly code: 
  * @returns a function that closes the socket.
  * @throws a system error if no socket can be created at this path.
  */
-export async function openControl(path: string, cluster: Cluster): Promise<() => void> {
-  const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket, cluster));
+export async function openControl(path: string, cluster: Cluster, lab: ClusterLab): Promise<() => void> {
+  const server = createServer({ allowHalfOpen: true }, (socket) => void serve(socket, cluster, lab));
   if (!IS_WINDOWS) makeDirectory(dirname(path));
   try {
     await listen(server, path);
@@ -89,7 +90,7 @@ export async function askCluster(path: string, request: ControlRequest): Promise
   return response.nodes;
 }
 
-async function serve(socket: Socket, cluster: Cluster): Promise<void> {
+async function serve(socket: Socket, cluster: Cluster, lab: ClusterLab): Promise<void> {
   let bytes = 0;
   socket.on('data', (chunk) => (bytes += chunk.length) > MAX_REQUEST_BYTES && socket.destroy());
   socket.setTimeout(REQUEST_TIMEOUT_MS, () => socket.destroy());
@@ -98,18 +99,18 @@ async function serve(socket: Socket, cluster: Cluster): Promise<void> {
   const request = requestSchema.safeParse(await readJsonLine(socket).catch(() => undefined));
   socket.setTimeout(0);
   const response: ControlResponse = request.success
-    ? await execute(cluster, request.data)
+    ? await execute(cluster, lab, request.data)
     : { code: 'bad-request', message: 'a request is {"command": "list"}, or start, stop or kill with a nodeId' };
   socket.end(jsonLine(response));
 }
 
 /** Executes a request. Never rejects. */
-async function execute(cluster: Cluster, request: ControlRequest): Promise<ControlResponse> {
+async function execute(cluster: Cluster, lab: ClusterLab, request: ControlRequest): Promise<ControlResponse> {
   try {
     if (request.command === 'list') return { nodes: cluster.list() };
     if (!('nodeId' in request)) return { nodes: await wake(cluster) };
     const { command, nodeId } = request;
-    await (command === 'start' ? startNode(cluster, nodeId) : cluster.act(command, nodeId));
+    await (command === 'start' ? lab.start(nodeId) : cluster.act(command, nodeId));
     return { nodes: cluster.list().filter((node) => node.nodeId === nodeId) };
   } catch (error) {
     return refusalOf(error);

@@ -7,11 +7,6 @@ export const CHAIN_FILE = 'chain.toml';
 /** The presence of this file marks a chain as the lesson's. */
 export const LESSON_FILE = 'lesson.txt';
 
-/** Reports whether this directory has a chain of the lab that is not a lesson's. */
-export function isKeptChain(directory: string): boolean {
-  return existsSync(join(directory, CHAIN_FILE)) && !existsSync(join(directory, LESSON_FILE));
-}
-
 /** Makes a lesson's chain the user's, so that no lesson deletes it. Returns false if the directory has no such chain. */
 export function keepLessonChain(directory: string): boolean {
   if (![CHAIN_FILE, LESSON_FILE].every((file) => existsSync(join(directory, file)))) return false;

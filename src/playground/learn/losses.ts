@@ -20,7 +20,7 @@ export function haltedNodes(): string[] {
   return halted.length === 0 ? [] : [t('learn.loss.halted', { nodes: halted.map(({ nodeId }) => nodeId) })];
 }
 
-/** Describes the nodes that a change of chain would remove, unless they belong to a lesson's chain. */
+/** Describes the nodes that a change of chain would stop, unless they belong to a lesson's chain. */
 export function addedNodes(): string[] {
   if (isOfLesson(currentChain.peek())) return [];
   const added = lab.peek()?.cluster?.nodes.filter(({ isAdded }) => isAdded) ?? [];

@@ -171,9 +171,9 @@ function targetOf(path: string): string {
 }
 
 /** @throws CliError */
-export function makeOutDirectory(path: string): void {
+export function makeOutDirectory(path: string, mode?: number): void {
   try {
-    makeDirectory(path);
+    makeDirectory(path, mode);
   } catch (error) {
     throw unwritable(path, error);
   }

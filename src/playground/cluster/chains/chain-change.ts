@@ -29,11 +29,8 @@ interface Hooks {
   readonly returningIds: () => readonly string[];
   /** Called when all nodes have stopped. */
   readonly onStopped: () => void;
-  /**
-   * Called when the nodes run on the other chain, and will not return to the previous one.
-   * @returns the folders of added nodes that had to be kept.
-   */
-  readonly onArrival: (chain: Chain) => Promise<readonly string[]>;
+  /** Called when the nodes run on the other chain, and will not return to the previous one. */
+  readonly onArrival: (chain: Chain) => void;
   readonly changed: () => void;
   /** Makes every node announce this text. */
   readonly announce: (text: string) => Promise<void>;
@@ -54,8 +51,6 @@ export class ChainChange {
   #beforeLesson: string;
   /** The name of the chain that the user has chosen last, perhaps in an earlier cluster. */
   #chosen: string | undefined;
-  /** The folders of added nodes whose handover failed in the change that was requested last. */
-  #keptFolders: readonly string[] = [];
   /** Why the change that was requested last has failed. */
   #problem: string | undefined;
 
@@ -83,9 +78,8 @@ export class ChainChange {
     return this.#change !== undefined;
   }
 
-  /** The directory of the current chain, or undefined on the first chain. */
-  get directory(): string | undefined {
-    return this.#current.directory;
+  get parentsOfAdded(): [string, ...string[]] {
+    return this.#kept.parentsOfAdded(this.#current);
   }
 
   get chains(): ClusterChain[] {
@@ -102,7 +96,6 @@ export class ChainChange {
       outbound: rules.outbound,
       lesson: lesson && { ...lesson, returnsTo: this.#chainOrFirst(this.#beforeLesson).name },
       whyReturned: name === this.#current.name ? this.#problem : undefined,
-      keptFolders: name === this.#current.name && this.#keptFolders.length > 0 ? this.#keptFolders : undefined,
     }));
   }
 
@@ -116,7 +109,6 @@ export class ChainChange {
     if (this.#cluster.hasClass && (isNew || this.#find(request.name).name !== this.#current.name)) throw classRunning();
     this.#cluster.checkAllCanEnd();
     const to = isNew ? this.#kept.create(request.rules, request.lesson) : this.#find(request.name);
-    this.#keptFolders = [];
     this.#problem = undefined;
     if (to.name === this.#current.name) {
       this.#choose(to);
@@ -149,13 +141,12 @@ export class ChainChange {
       if (found !== undefined) await this.#rollBack(change, before, nodeIds);
       return found;
     });
-    await (problem === undefined ? this.#arrive(change) : untilUpOrDown(this.#cluster, nodeIds));
+    if (problem === undefined) this.#arrive(change);
+    else await untilUpOrDown(this.#cluster, nodeIds);
     this.#change = undefined;
     this.#problem = problem;
     this.#hooks.changed();
-    const kept = this.#keptFolders;
-    const note = kept.length === 0 ? '' : `; kept ${kept.join(', ')}, whose handover has failed`;
-    if (problem === undefined) return this.#hooks.announce(`All nodes are on the chain ${to.name}${note}`);
+    if (problem === undefined) return this.#hooks.announce(`All nodes are on the chain ${to.name}`);
     const isKept = change.isNew && this.#chains.some(({ name }) => name === to.name);
     const keeping = isKept ? `; ${to.name} is kept, with whatever was posted to it` : '';
     await this.#hooks.announce(
@@ -190,12 +181,12 @@ export class ChainChange {
     return running.length > 0 ? running : configured;
   }
 
-  async #arrive({ to, isNew }: Change): Promise<void> {
+  #arrive({ to, isNew }: Change): void {
     // The return from a lesson is no choice.
     if (to.name !== this.#beforeLesson) this.#choose(to);
     // If the lab ends before this, the nodes return to a chain on which they are known to start.
     this.#record();
-    this.#keptFolders = await this.#hooks.onArrival(to);
+    this.#hooks.onArrival(to);
     if (to.lesson && isNew) this.#kept.removeEarlierLessons(to);
     this.#chains = this.#kept.read();
   }

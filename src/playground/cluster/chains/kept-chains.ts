@@ -120,6 +120,14 @@ export class KeptChains {
     }
   }
 
+  /** Returns the directories with the folders of a chain's added nodes. New folders go into the first. */
+  parentsOfAdded({ directory }: Chain): [string, ...string[]] {
+    // 2.1 stored the added nodes of every chain beside the first chain's data.
+    return directory === undefined
+      ? [dirname(this.#directory)]
+      : [directory, ...this.#parents.map((one) => dirname(one))];
+  }
+
   /** Deletes a chain and all its data. Does nothing for the first chain. */
   remove({ directory }: Chain): void {
     if (directory !== undefined) rmSync(directory, { recursive: true, force: true });

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { VERSION } from '../../../common/version.js';
 import { isDeployment } from '../../../node/base/config/lab-safety.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { ruleVariables } from '../plan/differing-rules.js';
@@ -18,6 +19,7 @@ export function becomeKeeper(config: NodeConfig): void {
   if (!lab.enabled || lab.socket === undefined || isProtected || process.connected !== undefined) return;
   const task: KeeperTask = {
     socket: lab.socket,
+    version: VERSION,
     node: { nodeId: node.nodeId, dataDir: node.dataDir, rules: ruleVariables(config) },
     args: [...process.execArgv, ...process.argv.slice(1)],
   };

@@ -22,8 +22,8 @@ export interface KeptNode {
 }
 
 export type FromKeeper =
-  /** Another first message comes from a keeper of another version. The lab then closes the connection. */
-  | { readonly kind: 'join'; readonly node: KeptNode }
+  /** The first message. The messages between a node and its cluster may differ in each version. */
+  | { readonly kind: 'introduce'; readonly version: string; readonly node: KeptNode }
   | { readonly kind: 'message'; readonly message: unknown }
   | { readonly kind: 'ended'; readonly end: ChildEnd };
 

@@ -27,6 +27,7 @@ const MAX_MISSED_BEATS = 20;
 
 export interface KeeperTask {
   readonly socket: string;
+  readonly version: string;
   readonly node: KeptNode;
   /** The arguments with which Node.js runs the node. */
   readonly args: readonly string[];
@@ -62,7 +63,7 @@ connectToLab();
 
 function connectToLab(): void {
   const channel = new KeeperChannel<ToKeeper, FromKeeper>(connect(task.socket), MAX_MISSED_BEATS);
-  channel.send({ kind: 'join', node: task.node });
+  channel.send({ kind: 'introduce', version: task.version, node: task.node });
   channel.on('message', (order) => {
     if (order.kind === 'signal') signalNode(order.signal);
     else if (order.kind === 'message') tellNode(order.message);

@@ -3,6 +3,7 @@ import { chmodSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { processCommand } from '../../../common/chain-words/without-cluster.js';
+import { VERSION } from '../../../common/version.js';
 import type { ChildEnd } from '../processes/child-node.js';
 import { ClusterRefusal } from '../cluster-refusal.js';
 import { CONTAINER_ENDED, type Containers, type CurrentChain, type NodeProcess } from '../cluster.js';
@@ -102,16 +103,16 @@ export class Keepers implements Containers {
   #serve(socket: Socket): void {
     const channel: Keeper['channel'] = new KeeperChannel(socket, MAX_MISSED_BEATS);
     channel.once('message', (first) => {
-      if (!('node' in first) || !this.#accepts(first.node, first.kind === 'join')) return channel.close();
+      if (!('node' in first) || !this.#accepts(first.node, first.version)) return channel.close();
       this.#admit(first.node.nodeId, { channel, events: new EventEmitter() });
     });
   }
 
-  #accepts(node: KeptNode, isSameVersion: boolean): boolean {
+  #accepts(node: KeptNode, version: string): boolean {
     const { nodeId } = node;
     if (this.#keepers.has(nodeId)) return false;
     if (!this.nodeIds.includes(nodeId)) return this.#refuse(nodeId, `its id is not one of ${this.nodeIds.join(', ')}`);
-    if (!isSameVersion) return this.#refuse(nodeId, `it needs an upgrade: run \`${upCommand(nodeId)}\``);
+    if (version !== VERSION) return this.#refuse(nodeId, 'it or the lab needs an upgrade: run `docker compose up -d`');
     this.#first ??= node;
     this.#resolveFirst(node);
     if (isDeepStrictEqual(node.rules, this.#first.rules)) return true;

@@ -1,10 +1,6 @@
-import { join } from 'node:path';
 import { parseAddress } from '../../../node/base/config/address.js';
 import { planNode, type PlannedNode } from '../plan/plan-cluster.js';
 import type { KeptNode } from './keeper-channel.js';
-
-/** docker-compose.yml mounts the volume of node-1 at /nodes/node-1/data, for the handover from added nodes. */
-const VOLUMES = '/nodes';
 
 /** docker-compose.yml numbers its nodes in the order of `lab.nodes`, and lists the bootstrap nodes in that order too. */
 export function containerIdsOf({ config }: PlannedNode): string[] {
@@ -29,7 +25,7 @@ export function planContainers(own: PlannedNode, { rules, dataDir }: KeptNode): 
       MINICHAIN_NODE_HTTP_PORT: rest.port,
       MINICHAIN_NODE_P2P_HOST: peers.host,
       MINICHAIN_NODE_P2P_PORT: String(peers.port),
-      MINICHAIN_NODE_DATA_DIR: join(VOLUMES, nodeId, dataDir),
+      MINICHAIN_NODE_DATA_DIR: dataDir,
     });
   });
 }

@@ -9,7 +9,6 @@ import { CliError, EXIT } from '../../../cli/kit/exit.js';
 import type { Terminal } from '../../../cli/kit/output/terminal.js';
 import { until } from '../../../client/http/until.js';
 import { makeDirectory } from '../../../common/files/make-directory.js';
-import type { AddedData } from '../folders/added-data.js';
 import { LAUNCHER } from '../processes/child-node.js';
 import { openLab } from '../cluster-lab.js';
 import { refusalOf } from '../cluster-refusal.js';
@@ -21,10 +20,8 @@ import { HEARTBEAT_MS, TARGETS_FILE, type KeptNode } from './keeper-channel.js';
 import { Keepers } from './keepers.js';
 import { containerIdsOf, planContainers } from './plan-containers.js';
 
-/** Time for all running keepers to connect, because a handover must stop all nodes. */
+/** Time for all running keepers to connect, so that the lab is ready only once it controls them all. */
 const GATHER_MS = 2 * HEARTBEAT_MS;
-/** After its own SIGTERM, the lab waits this long to see whether Compose stops the nodes too. */
-const NODES_STOP_MS = 3_000;
 /** Nodes whose lab is off never connect. After this time without any node, the lab counts as ready all the same. */
 const NO_NODES_MS = 10_000;
 
@@ -51,19 +48,16 @@ export async function runLab(terminal: Terminal): Promise<never> {
   await sleep(GATHER_MS);
 
   const cluster = await newCluster(own, first, keepers, terminal);
-  const { addedData } = openLab(cluster);
+  const lab = openLab(cluster);
   publishTargets(cluster, join(dirname(socket), TARGETS_FILE));
-  await takeOver(cluster, keepers, addedData);
-  const closeControl = await openControl(controlPathBeside(socket), cluster);
+  await takeOver(cluster, keepers);
+  const closeControl = await openControl(controlPathBeside(socket), cluster, lab);
   cluster.print(`The lab controls ${keepers.present.join(', ')}`);
   void untilUpOrDown(cluster, keepers.present).then(showReady);
 
   await Promise.race([signal, noContainers]);
   closeControl();
   await cluster.stopAdded();
-  // The handover needs the databases of all nodes. If they keep running, it is left to the next lab.
-  if (addedData.needsHandover) await Promise.race([noContainers, sleep(NODES_STOP_MS)]);
-  if (!addedData.needsHandover || keepers.present.length === 0) await addedData.retire();
   if (isSignalled) process.exit(0);
   return process.execve!(process.execPath, [process.execPath, ...process.argv.slice(1)], process.env);
 }
@@ -94,7 +88,7 @@ async function newCluster(own: PlannedNode, first: KeptNode, keepers: Keepers, t
 }
 
 /** Takes control of the running containers, and follows what Compose does to them from now on. */
-async function takeOver(cluster: Cluster, keepers: Keepers, addedData: AddedData): Promise<void> {
+async function takeOver(cluster: Cluster, keepers: Keepers): Promise<void> {
   const admit = async (nodeId: string): Promise<void> => {
     await until(() => !cluster.isHeld);
     await reviveNode(cluster, nodeId).catch((error: unknown) => {
@@ -103,17 +97,11 @@ async function takeOver(cluster: Cluster, keepers: Keepers, addedData: AddedData
       if (code === 'start-failed') cluster.print(message);
     });
   };
-  await addedData.adopt(cluster.directory);
   keepers.events.on('ready', (nodeId) => void admit(nodeId));
   keepers.events.on('paused', (nodeId) => cluster.noticePause(nodeId));
   await cluster.hold(async () => {
     const { present } = keepers;
     for (const nodeId of present) await cluster.startAs(cluster.currentPlans, [nodeId]).catch(() => undefined);
-    if (addedData.needsHandover) {
-      cluster.print('The nodes restart, to take over the entries and payments of the added nodes that have ended');
-      await cluster.endAll();
-    }
-    await addedData.retire();
   });
   for (const nodeId of keepers.present) void admit(nodeId);
 }

@@ -8,6 +8,8 @@ import type { Terminal } from '../../../cli/kit/output/terminal.js';
 import type { ChildEnd } from '../processes/child-node.js';
 import { ClusterRefusal } from '../cluster-refusal.js';
 import { Cluster, type Containers } from '../cluster.js';
+import { systemClock } from '../../../node/base/common/time/clock.js';
+import { ClusterLab } from '../cluster-lab.js';
 import { openControl } from '../control-socket.js';
 import { planCluster } from '../plan/plan-cluster.js';
 import { wakeNodes } from './wake-nodes.js';
@@ -34,7 +36,7 @@ async function openLab(present: readonly string[]): Promise<{ cluster: Cluster; 
   const nodes = planCluster({ nodes: 3, configDir: undefined, dataDir: undefined, env: {} });
   const cluster = new Cluster({ nodes, containers, launcher: '', startCommand: () => '' }, terminal);
   const path = socketPath();
-  onTestFinished(await openControl(path, cluster));
+  onTestFinished(await openControl(path, cluster, new ClusterLab(cluster, systemClock)));
   return { cluster, path };
 }
 

@@ -2,11 +2,18 @@ import { tryListening } from '../../../cli/kit/open/check-ports.js';
 import { MAX } from '../../../client/lab/lab-limits.js';
 import { neighboursIn } from '../../../client/lab/lab-shapes.js';
 import { taskQueue } from '../../../common/task-queue.js';
+import { plural } from '../../../common/text/words.js';
 import { dialAddressOf, urlOf } from '../../../node/base/config/local-url.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import type { AddedNode } from '../../lab/in-node/cluster-port.js';
 import type { LabBook } from '../../lab/state/lab-book.js';
-import type { AddedData } from '../folders/added-data.js';
+import {
+  createAddedFolder,
+  deleteAddedFolder,
+  findAddedFolders,
+  isFolderInUse,
+  type AddedFolder,
+} from '../folders/added-folders.js';
 import type { ChainChange } from '../chains/chain-change.js';
 import { checkSlots } from './check-slots.js';
 import type { Cluster } from '../cluster.js';
@@ -17,30 +24,52 @@ import { planNode, type PlannedNode } from '../plan/plan-cluster.js';
 const MAX_PORT_OFFSET = 200;
 const MAX_PORT = 65_535;
 
-type Chain = Pick<ChainChange, 'isChanging' | 'directory'>;
+type Chain = Pick<ChainChange, 'isChanging' | 'parentsOfAdded'>;
 type Ports = Pick<NodeConfig['node'], 'httpPort' | 'p2pPort'>;
 
 /**
  * Adds nodes to a running cluster. Each is a copy of the first node with its own id, ports and data, and knows the
- * address of one other node. The nodes last until the chain changes or the cluster ends.
+ * address of one other node. An added node belongs to its chain. It stops when the cluster ends or leaves that chain,
+ * and keeps its folder. A stopped node is no part of the cluster until it is added again, so nothing counts it as down.
  */
 export class AddedNodes {
   readonly #cluster: Cluster;
   readonly #chain: Chain;
   readonly #book: LabBook;
-  readonly #data: AddedData;
-  /** Additions run one after another, so that two cannot choose the same ports. */
-  readonly #additions = taskQueue();
+  /** The folders of the chain's stopped nodes, by the ids under which they will start. */
+  readonly #stopped = new Map<string, string>();
+  /** Changes run one after another, so that two cannot choose the same ports or the same folder. */
+  readonly #changes = taskQueue();
 
-  constructor(cluster: Cluster, chain: Chain, book: LabBook, data: AddedData) {
+  constructor(cluster: Cluster, chain: Chain, book: LabBook) {
     this.#cluster = cluster;
     this.#chain = chain;
     this.#book = book;
-    this.#data = data;
   }
 
   get canAdd(): boolean {
     return obstacleOf(this.#cluster.currentPlans[0]!.config) === undefined;
+  }
+
+  get stoppedIds(): string[] {
+    if (this.#chain.isChanging) return [];
+    return [...this.#stopped.keys()].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+  }
+
+  /** Looks for the added nodes of a chain that has just been opened. A node whose id is taken gets another. */
+  findStopped(): void {
+    const cluster = this.#cluster;
+    const { config } = cluster.currentPlans[0]!;
+    const folders = findAddedFolders(this.#chain.parentsOfAdded, config);
+    const recordedIds = folders.map(({ nodeId }) => nodeId);
+    this.#stopped.clear();
+    for (const { nodeId, path } of folders) {
+      this.#stopped.set(this.#takenIds.includes(nodeId) ? this.#freeId(recordedIds) : nodeId, path);
+    }
+    const [first, ...more] = this.#stopped.keys();
+    if (first === undefined) return;
+    const count = plural(1 + more.length, 'added node');
+    cluster.print(`This chain has ${count}, now stopped. To start ${first}, run:\n  ${cluster.startCommand(first)}`);
   }
 
   /**
@@ -50,10 +79,68 @@ export class AddedNodes {
    * @throws ClusterRefusal, CliError, ConfigError
    */
   add(count: number, via: string | undefined): Promise<AddedNode[]> {
-    return this.#additions.run(() => this.#add(count, via));
+    return this.#changes.run(() => this.#add(count, via));
   }
 
-  async #add(count: number, viaId: string | undefined): Promise<AddedNode[]> {
+  /**
+   * Adds a stopped node again.
+   * @throws ClusterRefusal, ConfigError
+   */
+  async bringBack(nodeId: string): Promise<void> {
+    await this.#changes.run(async () => {
+      const path = this.#stopped.get(nodeId);
+      // An earlier request may have started or removed the node.
+      if (path !== undefined) await this.#add(1, undefined, { nodeId, path });
+    });
+  }
+
+  /** @throws ClusterRefusal */
+  checkRemovable(nodeId: string, isForced: boolean): void {
+    const cluster = this.#cluster;
+    this.#checkSteady();
+    const state = this.#stopped.has(nodeId) ? 'stopped' : cluster.stateOf(nodeId);
+    if (cluster.plans.some((plan) => idOf(plan) === nodeId)) {
+      throw new ClusterRefusal('cannot-remove', `${nodeId} is no added node, so it can only be stopped`);
+    }
+    if (state === 'running') return void cluster.check('stop', nodeId);
+    if (isForced) return;
+    const advice = `${state === 'paused' ? 'resume' : 'start'} it first, or force the removal`;
+    const problem = `${nodeId} is not running, and may have entries or payments that the others lack`;
+    throw new ClusterRefusal('not-running', `${problem}: ${advice}`);
+  }
+
+  /**
+   * Stops a node, and deletes its data.
+   * @throws ClusterRefusal, or an error of the file system.
+   */
+  remove(nodeId: string): Promise<void> {
+    return this.#changes.run(async () => {
+      this.checkRemovable(nodeId, true);
+      const plan = this.#cluster.currentPlans.find((one) => idOf(one) === nodeId);
+      const path = plan?.config.node.dataDir ?? this.#stopped.get(nodeId)!;
+      if (plan !== undefined) await this.#cluster.remove(nodeId);
+      if (path === ':memory:') return;
+      // The node stays on the list if its folder cannot be deleted.
+      this.#stopped.set(nodeId, path);
+      if (await isFolderInUse(path))
+        throw new ClusterRefusal('cannot-remove', `another node runs on ${path}: stop it first`);
+      deleteAddedFolder(path);
+      this.#stopped.delete(nodeId);
+    });
+  }
+
+  get #takenIds(): string[] {
+    return [...this.#cluster.currentPlans.map(idOf), ...this.#stopped.keys()];
+  }
+
+  #freeId(reserved: readonly string[]): string {
+    const taken = new Set([...this.#takenIds, ...reserved]);
+    let number = this.#cluster.plans.length + 1;
+    while (taken.has(`node-${number}`)) number += 1;
+    return `node-${number}`;
+  }
+
+  async #add(count: number, viaId: string | undefined, stopped?: AddedFolder): Promise<AddedNode[]> {
     const cluster = this.#cluster;
     this.#check(count, viaId);
     const allPorts = await freePorts(cluster, count);
@@ -63,35 +150,38 @@ export class AddedNodes {
     for (const ports of allPorts) {
       const planned = newcomers.map(({ plan }) => plan);
       const running = [...cluster.running, ...planned];
-      const via = running.find((node) => idOf(node) === viaId) ?? running.at(-1)!;
+      const via = running.find((node) => idOf(node) === viaId) ?? running.at(-1);
+      if (via === undefined)
+        throw new ClusterRefusal('not-running', 'no node is running to join through: start one first');
       const others = [...cluster.currentPlans, ...planned];
-      const plan = this.#plan(others, ports, via);
+      const plan = this.#plan(stopped?.nodeId ?? this.#freeId(planned.map(idOf)), ports, via);
       // `--via` can name the neighbour of the first newcomer only, because the others may line up behind that one.
       const neighbour = this.#neighbourOf(plan, others, running, planned.length === 0 ? viaId : undefined);
       newcomers.push({ plan, via: neighbour ?? idOf(via) });
     }
-    const plans = await Promise.all(newcomers.map(({ plan }) => this.#withFolder(plan)));
-    this.#check(count, viaId);
-    for (const { plan, via } of newcomers) this.#book.place(idOf(plan), via);
-    for (const plan of plans) cluster.add(plan);
+    const paths = stopped === undefined ? this.#createFolders(newcomers.map(({ plan }) => plan)) : [stopped.path];
+    for (const [i, { plan, via }] of newcomers.entries()) {
+      this.#stopped.delete(idOf(plan));
+      this.#book.place(idOf(plan), via);
+      cluster.add(planNode(plan.configPath, { ...plan.env, MINICHAIN_NODE_DATA_DIR: paths[i] }));
+    }
     return newcomers.map(({ plan, via }) => ({ nodeId: idOf(plan), url: urlOf(plan.config), via }));
   }
 
   /**
-   * Gives the node a new data folder beside that of the first node.
-   * @throws CliError
+   * Returns a new data folder for each node.
+   * @throws CliError, and then no folder is left.
    */
-  async #withFolder(node: PlannedNode): Promise<PlannedNode> {
-    const { plans, currentPlans } = this.#cluster;
-    const { dataDir } = plans[0]!.config.node;
-    if (dataDir === ':memory:') return node;
-    const path = await this.#data.create({
-      node,
-      parent: this.#cluster.directory,
-      lasting: currentPlans.slice(0, plans.length),
-      labChain: this.#chain.directory,
-    });
-    return planNode(node.configPath, { ...node.env, MINICHAIN_NODE_DATA_DIR: path });
+  #createFolders(nodes: readonly PlannedNode[]): string[] {
+    if (this.#cluster.plans[0]!.config.node.dataDir === ':memory:') return nodes.map(() => ':memory:');
+    const paths: string[] = [];
+    try {
+      for (const { config } of nodes) paths.push(createAddedFolder(this.#chain.parentsOfAdded[0], config));
+      return paths;
+    } catch (error) {
+      paths.forEach(deleteAddedFolder);
+      throw error;
+    }
   }
 
   /**
@@ -120,9 +210,14 @@ export class AddedNodes {
   }
 
   /** @throws ClusterRefusal */
-  #check(count: number, viaId: string | undefined): void {
+  #checkSteady(): void {
     if (this.#cluster.isStopping) throw clusterStopping();
     if (this.#chain.isChanging) throw chainChanging();
+  }
+
+  /** @throws ClusterRefusal */
+  #check(count: number, viaId: string | undefined): void {
+    this.#checkSteady();
     const plans = this.#cluster.currentPlans;
     const obstacle = obstacleOf(plans[0]!.config);
     if (obstacle !== undefined) {
@@ -149,13 +244,13 @@ export class AddedNodes {
    * Plans a node that has no data folder yet.
    * @throws ConfigError
    */
-  #plan(others: readonly PlannedNode[], ports: Ports, via: PlannedNode): PlannedNode {
-    const { configPath, env, config } = others[0]!;
+  #plan(nodeId: string, ports: Ports, via: PlannedNode): PlannedNode {
+    const { configPath, env, config } = this.#cluster.currentPlans[0]!;
     const hosts = this.#cluster.addedHosts;
     const url = urlOf({ ...config, node: { ...config.node, ...hosts, ...ports } });
     return planNode(configPath, {
       ...env,
-      MINICHAIN_NODE_NODE_ID: freeId(others),
+      MINICHAIN_NODE_NODE_ID: nodeId,
       MINICHAIN_NODE_HTTP_HOST: hosts.httpHost,
       MINICHAIN_NODE_P2P_HOST: hosts.p2pHost,
       MINICHAIN_NODE_HTTP_PORT: String(ports.httpPort),
@@ -169,13 +264,6 @@ export class AddedNodes {
 
 function idOf({ config }: PlannedNode): string {
   return config.node.nodeId;
-}
-
-function freeId(nodes: readonly PlannedNode[]): string {
-  const ids = new Set(nodes.map(idOf));
-  let number = nodes.length + 1;
-  while (ids.has(`node-${number}`)) number += 1;
-  return `node-${number}`;
 }
 
 /** Names what a copy of this node must not share with it. For example, a copied member key would vote twice. */
@@ -195,14 +283,14 @@ function obstacleOf(config: NodeConfig): string | undefined {
  * Returns the next `count` free pairs of ports above those of the first node.
  * @throws ClusterRefusal
  */
-async function freePorts({ currentPlans: nodes, addedHosts }: Cluster, count: number): Promise<Ports[]> {
+async function freePorts({ plans, currentPlans: nodes, addedHosts }: Cluster, count: number): Promise<Ports[]> {
   const first = { ...nodes[0]!.config.node, ...addedHosts };
   // A node that is down needs its ports again.
   const claimed = new Set(nodes.flatMap(({ config: { node, rpc } }) => [node.httpPort, node.p2pPort, rpc.port]));
   const isFree = async (host: string, port: number): Promise<boolean> =>
     port <= MAX_PORT && !claimed.has(port) && (await tryListening(host, port)) === undefined;
   const found: Ports[] = [];
-  for (let offset = nodes.length; offset <= MAX_PORT_OFFSET; offset++) {
+  for (let offset = plans.length; offset <= MAX_PORT_OFFSET; offset++) {
     const [httpPort, p2pPort] = [first.httpPort + offset, first.p2pPort + offset];
     if (!(await isFree(first.httpHost, httpPort)) || !(await isFree(first.p2pHost, p2pPort))) continue;
     claimed.add(httpPort).add(p2pPort);

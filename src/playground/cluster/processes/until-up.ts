@@ -13,6 +13,11 @@ const PROBE_MS = 1_000;
  */
 export async function startNode(cluster: Cluster, nodeId: string): Promise<void> {
   await cluster.act('start', nodeId);
+  await untilStarted(cluster, nodeId);
+}
+
+/** @throws ClusterRefusal unless the node, whose process has just been started, comes to respond. */
+export async function untilStarted(cluster: Cluster, nodeId: string): Promise<void> {
   const problem = await whyNotUp(cluster, [nodeId]);
   if (cluster.isStopping) throw clusterStopping();
   if (problem !== undefined) throw new ClusterRefusal('start-failed', problem);

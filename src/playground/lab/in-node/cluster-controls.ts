@@ -1,4 +1,5 @@
 import { Inject, Injectable } from '@nestjs/common';
+import { MinichainError } from '../../../client/minichain-error.js';
 import { isTrusted } from '../../../node/api/http/guards.js';
 import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
@@ -8,11 +9,15 @@ import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { processCommand, START_LAB } from '../../../common/chain-words/without-cluster.js';
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { ClusterPort, type AddedNode, type ClusterChain, type ProcessVerb } from './cluster-port.js';
-import { LabNodes, type Caller } from './lab-nodes.js';
-import type { AddRequest, NewChainRequest, ProcessRequest, ShapeRequest } from './lab-schemas.js';
+import { httpFor, LabNodes, type Caller } from './lab-nodes.js';
+import type { AddRequest, NewChainRequest, ProcessRequest, RemoveRequest, ShapeRequest } from './lab-schemas.js';
+import { LeavingNode } from './leaving-node.js';
 import { newCoinRules } from './new-coin-rules.js';
 import { checkKnown } from './plan-groups.js';
 import { LabNetwork } from './lab-network.js';
+
+/** A node with a long branch of its own needs many requests to compare it with the others. */
+const LEAVE_MS = 60_000;
 
 /** Starts and stops the processes of the nodes, shapes their network, and switches their chain. Only a cluster can do that. */
 @Injectable()
@@ -22,6 +27,7 @@ export class ClusterControls {
     @Inject(ClusterPort) private readonly cluster: ClusterPort | undefined,
     private readonly network: LabNetwork,
     private readonly nodes: LabNodes,
+    private readonly leaving: LeavingNode,
   ) {}
 
   /**
@@ -30,7 +36,7 @@ export class ClusterControls {
    */
   async process(nodeId: string, verb: ProcessVerb, request: ProcessRequest, check = false): Promise<void> {
     this.checkCluster(processCommand(this.config.lab.startedBy, verb, nodeId));
-    checkKnown(nodeId, this.network.known);
+    checkKnown(nodeId, new Set([...this.network.known, ...(this.cluster?.state?.stoppedIds ?? [])]));
     await this.network.request({ kind: 'process', nodeId, verb, ...request, ...(check ? { check } : {}) });
   }
 
@@ -41,6 +47,30 @@ export class ClusterControls {
     return added;
   }
 
+  /**
+   * Checks that the node can be removed. Unless the removal is forced, the node then refuses posts until `remove`.
+   * @throws HttpProblem
+   */
+  async prepareRemoval(nodeId: string, { force }: RemoveRequest, caller: Caller): Promise<void> {
+    this.checkCluster(undefined, 'remove nodes');
+    await this.network.request({ kind: 'remove', nodeId, force, check: true });
+    if (force) return;
+    const other = this.network.others.find((node) => node.nodeId === nodeId);
+    if (other === undefined) return this.leaving.prepare(caller);
+    try {
+      await httpFor(caller, other.url).json('POST', '/lab/leave', {}, { timeoutMs: LEAVE_MS });
+    } catch (error) {
+      if (!(error instanceof MinichainError)) throw error;
+      if (error.status !== undefined) throw new HttpProblem(error.status, error.code, error.detail);
+      throw new HttpProblem(502, 'node-unreachable', `${nodeId} was not removed, because it does not respond`);
+    }
+  }
+
+  /** @throws HttpProblem */
+  async remove(nodeId: string, { force }: RemoveRequest): Promise<void> {
+    await this.network.request({ kind: 'remove', nodeId, force });
+  }
+
   /** @throws HttpProblem */
   async setShape(request: ShapeRequest): Promise<void> {
     this.checkCluster(undefined, 'hold a shape');
@@ -48,7 +78,7 @@ export class ClusterControls {
   }
 
   /**
-   * Refuses a chain change that comes from the page of an added node. The change would remove that node, and the other
+   * Refuses a chain change that comes from the page of an added node. The change would stop that node, and the other
    * nodes do not trust its page.
    * @throws HttpProblem
    */
@@ -63,7 +93,7 @@ export class ClusterControls {
     throw new HttpProblem(
       409,
       'added-node',
-      `${own.nodeId} and its page would end with this chain: ${advice} at ${this.nodes.publicUrlOf(url)}`,
+      `${own.nodeId} and its page would stop with this chain: ${advice} at ${this.nodes.publicUrlOf(url)}`,
     );
   }
 

@@ -119,7 +119,15 @@ describe('POST /lab/limit', () => {
 
   it('is refused by the host of a class, and by the other nodes of its cluster', async () => {
     const host = await start({ MINICHAIN_CLASS_PORT: '0', MINICHAIN_CLASS_HOST: '127.0.0.1' });
-    const empty = { settings: [], areGuestsMining: false, nodes: [], addresses: [], chains: [], canAdd: false };
+    const empty = {
+      settings: [],
+      areGuestsMining: false,
+      nodes: [],
+      addresses: [],
+      stoppedIds: [],
+      chains: [],
+      canAdd: false,
+    };
     const welcome: ToNode = { lab: 'state', id: 1, state: { ...empty, hasClass: true }, cause: { kind: 'hello' } };
     const parent = { connected: true, on: (_: string, hear: (message: ToNode) => void) => hear(welcome) };
     const other = await start({}, { cluster: new ClusterPort(parent, systemClock) });

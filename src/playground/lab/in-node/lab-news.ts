@@ -50,11 +50,13 @@ export function newsOf(cause: Cause, view: LabView, { reachesOthers, clusterIds 
 }
 
 export function processNews(nodes: readonly ClusterNode[], before: readonly ClusterNode[]): News[] {
-  return nodes.flatMap(({ nodeId, state }): News[] => {
+  const removed = before.filter(({ nodeId }) => !nodes.some((node) => node.nodeId === nodeId));
+  const changed = nodes.flatMap(({ nodeId, state }): News[] => {
     const then = before.find((node) => node.nodeId === nodeId)?.state;
     if (then === undefined) return [['process', `${nodeId} is added`]];
     return then === state ? [] : [['process', `${nodeId} ${state === 'ended' ? 'has' : 'is'} ${state}`]];
   });
+  return [...changed, ...removed.map(({ nodeId }): News => ['process', `${nodeId} has left the cluster`])];
 }
 
 function faultText(fault: LinkRequest | undefined): string {

@@ -95,7 +95,9 @@ export class LabNodes {
    * Lists the nodes that the cluster has added. This node forwards requests to them, but their pages gain no rights
    * here.
    */
-  includeAdded(nodes: readonly ClusterNode[]): void {
+  setAdded(nodes: readonly ClusterNode[]): void {
+    const gone = this.#added.filter(({ url }) => !nodes.some((node) => node.url === url));
+    this.#listed = this.#listed.filter(({ url }) => !gone.some((node) => node.url === url));
     this.#added = nodes.filter(({ isAdded }) => isAdded);
     for (const { url, nodeId } of this.#added) {
       if (this.#listed.some((node) => node.url === url)) continue;
@@ -113,15 +115,10 @@ export class LabNodes {
     return publicUrls[nodes.indexOf(url)] ?? url;
   }
 
-  forgetAdded(): void {
-    this.#listed = this.#listed.filter(({ url }) => !this.#added.some((node) => node.url === url));
-    this.#added = [];
-  }
-
   /**
    * Call this before sending a caller's token to `url`. Nobody has set an added node's port aside, so another program
    * may take it while the node is down.
-   * @throws HttpProblem 502 if an added node has ended there.
+   * @throws HttpProblem 502 if an added node has ended there, or has been removed.
    */
   checkNotVacated(url: string): void {
     const problem = this.#whyVacated(url);
@@ -216,6 +213,7 @@ export class LabNodes {
   }
 
   #whyVacated(url: string): string | undefined {
+    if (!this.#listed.some((node) => node.url === url)) return `the node at ${url} has left the lab`;
     const node = this.#added.find((added) => added.url === url);
     return node?.state === 'ended'
       ? `${node.nodeId} is not reachable at ${this.publicUrlOf(url)} (it has ended)`

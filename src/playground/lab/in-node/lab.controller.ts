@@ -20,6 +20,7 @@ import {
   pardonRequestSchema,
   partitionRequestSchema,
   processRequestSchema,
+  removeRequestSchema,
   shapeRequestSchema,
   sharesRequestSchema,
   verbSchema,
@@ -33,10 +34,12 @@ import {
   type PardonRequest,
   type PartitionRequest,
   type ProcessRequest,
+  type RemoveRequest,
   type ShapeRequest,
   type SharesRequest,
 } from './lab-schemas.js';
 import { LabService } from './lab.service.js';
+import { LeavingNode } from './leaving-node.js';
 
 const LAB = { description: 'The updated lab state', standardSchema: labSchema };
 
@@ -48,6 +51,7 @@ export class LabController {
     private readonly orders: LabOrders,
     private readonly cluster: ClusterControls,
     private readonly network: LabNetwork,
+    private readonly leaving: LeavingNode,
   ) {}
 
   @Get()
@@ -195,7 +199,7 @@ export class LabController {
   @ApiOperation({
     summary: 'Kill, stop, start, pause or resume the process of a node',
     description:
-      'A node that was killed or stopped stays down until it is started, or until its `lease` ends. A start responds when the node does, or with 409 `start-failed` and the cause. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
+      'A node that was killed or stopped stays down until it is started, or until its `lease` ends. A start also brings back a node in `cluster.stopped`. It responds when the node does, or with 409 `start-failed` and the cause. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
@@ -221,13 +225,51 @@ export class LabController {
   @ApiOperation({
     summary: 'Start new nodes, each of which knows one address',
     description:
-      'Responds when their processes have been started. The nodes end with the cluster or the chain, and another node then takes over their entries and payments. 409 `cannot-add` names what prevents it, 409 `not-running` if `via` is down, and 409 `no-cluster` if `minichain cluster` does not run this node.',
+      'Responds when their processes have been started. The nodes stop when the cluster ends or leaves the chain, and keep their data. 409 `cannot-add` names what prevents it, 409 `not-running` if `via` is down, and 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
   @ApiBody({ required: false })
   @ApiOkResponse(LAB)
   async addNodes(@Body({ schema: addRequestSchema }) request: AddRequest): Promise<LabView> {
     const added = await this.cluster.add(request);
     return { ...this.lab.view(), added: [...added] };
+  }
+
+  @Post('nodes/:id/remove')
+  @HttpCode(200)
+  @Administers({ isGuarded: true })
+  @ApiOperation({
+    summary: 'Stop an added node, and delete its data',
+    description:
+      '409 `cannot-remove` for a node that was not added. Without `force`: 409 `not-running` if the node is down, and 409 `not-shared` if it has an entry or a payment that no other running node has.',
+  })
+  @ApiBody({ required: false })
+  @ApiOkResponse(LAB)
+  async removeNode(
+    @Param('id', { schema: nodeIdSchema }) id: string,
+    @Body({ schema: removeRequestSchema }) request: RemoveRequest,
+    @Res({ passthrough: true }) reply: FastifyReply,
+  ): Promise<LabView> {
+    await this.cluster.prepareRemoval(id, request, reply.request);
+    if (this.network.isOwn(id)) {
+      reply.raw.once('close', () => void this.cluster.remove(id, request).catch(() => undefined));
+      return this.lab.viewAfter('remove');
+    }
+    await this.cluster.remove(id, request);
+    return this.lab.view();
+  }
+
+  @Post('leave')
+  @HttpCode(200)
+  @Administers({ isGuarded: true })
+  @ApiOperation({
+    summary: 'Make this node refuse posts, and check that the others have its entries and payments',
+    description:
+      'This is the first step of POST /lab/nodes/{id}/remove. The node takes posts again after 30 s, or at once if it responds with 409 `not-shared`.',
+  })
+  @ApiOkResponse(LAB)
+  async leave(@Req() caller: FastifyRequest): Promise<LabView> {
+    await this.leaving.prepare(caller);
+    return this.lab.view();
   }
 
   @Post('new-chain')

@@ -124,7 +124,7 @@ describe('the nodes of a lab', () => {
     onTestFinished(() => warn.mockRestore());
     const stream = Readable.toWeb(await send(node, '/lab/events')) as ReadableStream<Uint8Array>;
     const added = urls.slice(MAX.nodes).map((url) => ({ url, nodeId: url, state: 'running', isAdded: true }) as const);
-    node.node.app.get(LabNodes).includeAdded(added);
+    node.node.app.get(LabNodes).setAdded(added);
     const reported = new Set<string>();
     for await (const { data } of readMessages(stream, 30_000)) {
       if (reported.add(JSON.parse(data!).url).size === urls.length) break;

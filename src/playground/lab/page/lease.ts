@@ -23,7 +23,9 @@ const TAKES_LEASE: Readonly<Record<LabCall['route'], boolean>> = {
   'POST /lab/leases/:id': false,
   'POST /lab/leases/:id/end': false,
   'POST /lab/leases/:id/own': false,
+  'POST /lab/leave': false,
   'POST /lab/new-chain': false,
+  'POST /lab/nodes/:id/remove': false,
   'POST /mine': false,
 };
 let ticks: Worker | undefined;

@@ -16,7 +16,7 @@ import { lazy } from '../../../page/ui/lazy.jsx';
 import { Menu } from '../../../page/ui/menu.jsx';
 import { Panel } from '../../../page/ui/panel.jsx';
 import { Action } from './action.jsx';
-import { cutOff, endRace, heal, reset, steady } from './calls.js';
+import { cutOff, endRace, heal, process, reset, steady } from './calls.js';
 import { ChainMenu } from './chain-menu.jsx';
 import { cutOffPeers } from './cut-off-peers.js';
 import { addressProblem, hasBans, isRacing, lab, labNodes, labs, labUrl } from './lab.js';
@@ -138,11 +138,11 @@ export function NetworkLab({ NetworkMap }: { readonly NetworkMap: FunctionCompon
 }
 
 function Hint(): JSX.Element {
-  const hasAdded = lab.value?.cluster?.nodes.some(({ isAdded }) => isAdded) === true;
+  const stopped = lab.value?.cluster?.stopped;
   return (
     <p class="hint">
       {t('lab.hint')}
-      {hasAdded && <span>{t('lab.add.temporary')}</span>}
+      {stopped && <span>{t('lab.add.stopped', { nodes: stopped })}</span>}
     </p>
   );
 }
@@ -208,7 +208,7 @@ function NetworkButtons(): JSX.Element {
       <Action
         name={t('lab.add.name')}
         calls={() => [{ node: labUrl(), route: 'POST /lab/add' }]}
-        done={`${t('lab.add.done')} ${t('lab.add.temporary')}`}
+        done={t('lab.add.done')}
       >
         {t('lab.add')}
       </Action>
@@ -219,6 +219,11 @@ function NetworkButtons(): JSX.Element {
               {t('lab.healOnly')}
             </Action>
           )}
+          {lab.value?.cluster?.stopped?.map((nodeId) => (
+            <Action key={nodeId} calls={() => process(nodeId, 'start')} done={t('lab.start.done', { nodeId })}>
+              {t('lab.start.name', { nodeId })}
+            </Action>
+          ))}
           {hasChains && <ChainMenu />}
         </Menu>
       )}

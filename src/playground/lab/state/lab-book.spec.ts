@@ -138,3 +138,13 @@ it('keeps the first limit below the first height at which a node has broken away
     { fromHeight: 5, toHeight: 5, minTransactions: 3 },
   ]);
 });
+
+it('gives a node nothing of a removed one that had its id', () => {
+  book.setNodes(['a', 'b', 'c'], ['a', 'b', 'c']);
+  book.apply({ kind: 'partition', groups: [['a', 'b'], ['c']], seconds: 60 });
+  cut('c', 60);
+  setMode('c', 'off');
+  book.setNodes(['a', 'b'], ['a', 'b']);
+  book.setNodes(['a', 'b', 'c'], ['a', 'b', 'c']);
+  expect([read('c', 'mode'), read('c', 'partition'), cutPeers()]).toEqual([undefined, undefined, []]);
+});

@@ -6,6 +6,7 @@ import {
   isLinkFault,
   limitOf,
   valueOf,
+  type Groups,
   type LabState,
   type Owner,
   type Setting,
@@ -54,6 +55,7 @@ export class LabBook {
     for (const nodeId of nodeIds.filter((id) => !this.#nodeIds.includes(id))) {
       for (const setting of inherited) this.#list.add({ ...setting, nodeId });
     }
+    for (const nodeId of this.#nodeIds) if (!nodeIds.includes(nodeId)) this.#forget(nodeId);
     [this.#nodeIds, this.#runningIds] = [nodeIds, runningIds];
     this.#list.drop(({ subject, nodeId }) => subject === 'down' && runningIds.includes(nodeId!));
     if (!runningIds.includes(this.#hostId!)) this.#hostId = undefined;
@@ -126,6 +128,17 @@ export class LabBook {
 
   get #everyone(): string[] {
     return [...this.#nodeIds, NEWCOMER];
+  }
+
+  /** A later node may get the same id, and must not inherit anything. */
+  #forget(nodeId: string): void {
+    const without = (groups: Groups): Groups =>
+      groups.map((group) => group.filter((id) => id !== nodeId)).filter((group) => group.length > 0);
+    this.#list.edit((one) => (one.subject === 'partition' ? { ...one, value: without(one.value) } : one));
+    this.#list.drop((one) => {
+      if (one.subject === 'partition') return one.value.length < 2;
+      return one.nodeId === nodeId || (one.subject === 'link' && one.value.peerId === nodeId);
+    });
   }
 
   /** A node that is down gets its settings back, and a heal may only lift bans. */

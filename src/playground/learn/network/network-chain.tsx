@@ -1,5 +1,5 @@
-// Gives the lesson a sparse network of twelve nodes on a separate chain. The cluster removes the added nodes when the
-// chain changes again.
+// Gives the lesson a sparse network of twelve nodes on a separate chain. The added nodes stop when the chain
+// changes again.
 import { MAX } from '../../../client/lab/lab-limits.js';
 import { t } from '../../../page/model/format.js';
 import { newChain } from '../../lab/page/calls.js';
@@ -41,7 +41,8 @@ function networkSize(): number {
 
 function isInUse(): boolean {
   const isCrowded = labNodes.peek().length > Math.min(networkSize() + MAX_NEWCOMERS, MAX.nodes - NEWCOMERS);
-  return canMineFor('network') && !isCrowded;
+  // Stopped nodes keep their ids, so the map would have gaps.
+  return canMineFor('network') && !isCrowded && lab.peek()?.cluster?.stopped === undefined;
 }
 
 /** Does only what is missing, so that it also completes an entry that a reload has interrupted. */

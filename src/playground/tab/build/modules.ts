@@ -102,7 +102,5 @@ export const REPLACED: Readonly<Record<string, string>> = {
   'node/api/ops/process-metrics.ts': './process-state.ts',
   'node/base/common/http/long-answer-turns.ts': './process-state.ts',
   'node/base/signatures/libsodium.ts': './libsodium.ts',
-  'node/maintenance/open-existing.ts': './data-folders.ts',
   'playground/cluster/processes/child-node.ts': './child-node.ts',
-  'playground/cluster/folders/data-folders.ts': './data-folders.ts',
 };

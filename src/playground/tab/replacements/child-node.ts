@@ -23,7 +23,7 @@ export function setHidden(value: boolean): void {
 }
 
 /** A database in memory, which is read from a file and written back when it closes. */
-export class KeptDatabase extends Connection {
+class KeptDatabase extends Connection {
   readonly #file: string;
 
   constructor(file: string) {
