@@ -251,7 +251,11 @@ describe('added nodes', () => {
     expect(await cluster.stop()).toBe(0);
     expect(cluster.output).toContain('stopping 7 nodes');
     expect(addedDirectories()).toHaveLength(6);
-    cluster = await ClusterProcess.start(directory.path, { mayGrow: true, options: ['--nodes', '4'] });
+    cluster = await ClusterProcess.start(directory.path, {
+      mayGrow: true,
+      options: ['--nodes', '4'],
+      until: /four nodes/,
+    });
     expect((await cluster.lab(1)).cluster!.stopped).toEqual([5, 6, 7, 8, 9, 10].map((n) => `node-${n}`));
   });
 });
