@@ -6,7 +6,7 @@ import type { LabView } from '../../client/answers.js';
 
 const LIMIT = { max: 2, fromHeight: 4, breakAway: false };
 
-const processes = useSharedProcesses({ BLOCKCHAIN_DIFFICULTY: '1' });
+const processes = useSharedProcesses({ BLOCKCHAIN_DIFFICULTY: '1', BLOCKCHAIN_MAX_REORG_DEPTH: '2' });
 let nodes: Record<'a' | 'b' | 'dead', NodeProcess>;
 
 const lab = (words: string) => runLab(nodes.a, words);
@@ -53,5 +53,12 @@ it.each([
   ['limit 0', 2, ', or off'],
 ])('%s changes nothing', async (words, code, message) => {
   expect(await lab(words)).toMatchObject({ code, out: '', err: expect.stringContaining(message) });
+  expect(await limits()).toEqual([undefined, undefined]);
+});
+
+it('refuses a limit for which another node could have to undo too many blocks', async () => {
+  const body = { max: 2, nodes: ['b'], fromHeight: 1 };
+  const response = await fetch(`${nodes.a.url}/lab/limit`, { method: 'POST', body: JSON.stringify(body) });
+  expect(await response.json()).toMatchObject({ status: 409, code: 'reorg-too-deep' });
   expect(await limits()).toEqual([undefined, undefined]);
 });

@@ -17,7 +17,6 @@ export interface NodeWithLimit {
 }
 
 export type LimitPlan =
-  /** `limit` is the body of POST /lab/limit for each chosen node. */
   | { readonly kind: 'ready'; readonly limit: Limit }
   /** These nodes would follow the large block, so there would be no hard fork. They need the limit first. */
   | { readonly kind: 'others-lack-limit'; readonly nodeIds: readonly string[] }

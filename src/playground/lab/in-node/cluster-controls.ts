@@ -9,7 +9,7 @@ import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { processCommand, START_LAB } from '../../../common/chain-words/without-cluster.js';
 import { MIN_RETARGET_SECONDS } from '../../../consensus/params.js';
 import { ClusterPort, type AddedNode, type ClusterChain, type ProcessVerb } from './cluster-port.js';
-import { httpFor, LabNodes, type Caller } from './lab-nodes.js';
+import { httpFor, LabNodes, notAsked, type Caller } from './lab-nodes.js';
 import type { AddRequest, NewChainRequest, ProcessRequest, RemoveRequest, ShapeRequest } from './lab-schemas.js';
 import { LeavingNode } from './leaving-node.js';
 import { newCoinRules } from './new-coin-rules.js';
@@ -61,8 +61,9 @@ export class ClusterControls {
       await httpFor(caller, other.url).json('POST', '/lab/leave', {}, { timeoutMs: LEAVE_MS });
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
-      if (error.status !== undefined) throw new HttpProblem(error.status, error.code, error.detail);
-      throw new HttpProblem(502, 'node-unreachable', `${nodeId} was not removed, because it does not respond`);
+      throw error.status === undefined
+        ? notAsked(nodeId, error)
+        : new HttpProblem(error.status, error.code, error.detail);
     }
   }
 

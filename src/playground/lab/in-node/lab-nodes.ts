@@ -61,6 +61,15 @@ export function httpFor(caller: Caller, url: string, fetch: Fetch = nodeFetch): 
   });
 }
 
+/** The refusal of a change that depends on a node which this one has failed to read. */
+export function notAsked(nodeId: string, error: MinichainError): HttpProblem {
+  return new HttpProblem(
+    409,
+    'node-not-asked',
+    `nothing was changed, because ${nodeId} could not be asked: ${whyAbsent(error)}`,
+  );
+}
+
 /**
  * The nodes in `lab.nodes`, and those that the cluster has added. The setting has only addresses, so this class asks
  * the nodes for their ids.

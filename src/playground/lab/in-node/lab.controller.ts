@@ -1,4 +1,4 @@
-import { Body, Controller, Delete, Get, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
+import { applyDecorators, Body, Controller, Delete, Get, HttpCode, Param, Post, Req, Res } from '@nestjs/common';
 import { ApiBody, ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { Administers, Reads } from '../../../node/base/common/http/operation.js';
@@ -41,7 +41,22 @@ import {
 import { LabService } from './lab.service.js';
 import { LeavingNode } from './leaving-node.js';
 
-const LAB = { description: 'The updated lab state', standardSchema: labSchema };
+interface Documentation {
+  readonly summary: string;
+  readonly description?: string;
+  readonly isBodyOptional?: true;
+}
+
+/** Declares a route that needs the scope `admin`, and responds with the lab's new state. */
+function ChangesLab({ isBodyOptional, ...operation }: Documentation): MethodDecorator {
+  return applyDecorators(
+    HttpCode(200),
+    Administers({ isGuarded: true }),
+    ApiOperation(operation),
+    ...(isBodyOptional ? [ApiBody({ required: false })] : []),
+    ApiOkResponse({ description: 'The updated lab state', standardSchema: labSchema }),
+  );
+}
 
 @ApiTags('lab')
 @Controller('lab')
@@ -66,14 +81,11 @@ export class LabController {
   }
 
   @Post('partition')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Split the network into groups that cannot reach each other',
     description:
       'Applies to all nodes of the lab, whichever node receives the request. Nodes that are not listed form one additional group, and nodes that appear later are refused.',
   })
-  @ApiOkResponse(LAB)
   partition(
     @Body({ schema: partitionRequestSchema }) request: PartitionRequest,
     @Req() caller: FastifyRequest,
@@ -82,10 +94,7 @@ export class LabController {
   }
 
   @Post('links/:id')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({ summary: "Cut this node's link with another one, or make it slow" })
-  @ApiOkResponse(LAB)
+  @ChangesLab({ summary: "Cut this node's link with another one, or make it slow" })
   async disturb(
     @Param('id', { schema: nodeIdSchema }) id: string,
     @Body({ schema: linkRequestSchema }) request: LinkRequest,
@@ -95,10 +104,7 @@ export class LabController {
   }
 
   @Delete('links/:id')
-  @Administers({ isGuarded: true })
-  @ApiOperation({ summary: 'Remove the fault on this link; a partition is not affected' })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
+  @ChangesLab({ summary: 'Remove the fault on this link; a partition is not affected', isBodyOptional: true })
   async mend(
     @Param('id', { schema: nodeIdSchema }) id: string,
     @Body({ schema: leaseRequestSchema }) request: LeaseRequest,
@@ -108,28 +114,22 @@ export class LabController {
   }
 
   @Post('shape')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Arrange the nodes in a line, a ring or a star, and delay all links',
     description:
       'Applies until POST /lab/reset or a change of chain. Responds before the new links are open. 409 `too-few-slots` if a node would exceed `network.max_peers`, and 409 `no-cluster` if `minichain cluster` does not run this node.',
   })
-  @ApiOkResponse(LAB)
   async shape(@Body({ schema: shapeRequestSchema }) request: ShapeRequest): Promise<LabView> {
     await this.cluster.setShape(request);
     return this.lab.view();
   }
 
   @Post('mining')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Set when and how fast this node mines, or the nodes in `nodes`',
     description:
       'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. POST /mine works in every mode.',
   })
-  @ApiOkResponse(LAB)
   mining(
     @Body({ schema: miningRequestSchema }) request: MiningRequest,
     @Req() caller: FastifyRequest,
@@ -138,27 +138,21 @@ export class LabController {
   }
 
   @Post('limit')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Make this node, or the nodes in `nodes`, refuse blocks with too many entries and payments',
     description:
       'Applies until POST /lab/reset or a change of chain. Without a cluster, it also ends with the process. The node chooses its tip again at once. 409 `has-members` or `has-class` on such a network, and 409 `reorg-too-deep` if the node would have to undo more blocks than `max_reorg_depth` allows. With `nodes`: 502 `node-unreachable` if a named node is absent, and 409 `no-others` or `others-lack-limit` if the nodes cannot break away.',
   })
-  @ApiOkResponse(LAB)
   limit(@Body({ schema: limitRequestSchema }) request: LimitRequest, @Req() caller: FastifyRequest): Promise<LabView> {
     return this.orders.setLimit(request, caller);
   }
 
   @Post('shares')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Make all nodes mine steadily, each with its share of the hash rate',
     description:
       'Applies to all nodes of the lab until POST /lab/reset. In a cluster, that includes nodes that start later.',
   })
-  @ApiOkResponse(LAB)
   share(
     @Body({ schema: sharesRequestSchema }) request: SharesRequest,
     @Req() caller: FastifyRequest,
@@ -167,42 +161,30 @@ export class LabController {
   }
 
   @Post('leases/:id')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({ summary: 'Extend the changes made with this lease by about 20 s' })
-  @ApiOkResponse(LAB)
+  @ChangesLab({ summary: 'Extend the changes made with this lease by about 20 s' })
   renew(@Param('id', { schema: leaseId }) id: string, @Req() caller: FastifyRequest): Promise<LabView> {
     return this.orders.changeLease('renew', id, caller);
   }
 
   @Post('leases/:id/own')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({ summary: "Make this lease the lab's `owner`, and end the lease of the former owner" })
-  @ApiOkResponse(LAB)
+  @ChangesLab({ summary: "Make this lease the lab's `owner`, and end the lease of the former owner" })
   ownLab(@Param('id', { schema: leaseId }) id: string, @Req() caller: FastifyRequest): Promise<LabView> {
     return this.orders.changeLease('own', id, caller);
   }
 
   @Post('leases/:id/end')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({ summary: 'Undo the changes made with this lease now' })
-  @ApiOkResponse(LAB)
+  @ChangesLab({ summary: 'Undo the changes made with this lease now' })
   endLease(@Param('id', { schema: leaseId }) id: string, @Req() caller: FastifyRequest): Promise<LabView> {
     return this.orders.changeLease('end', id, caller);
   }
 
   @Post('nodes/:id/:verb')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Kill, stop, start, pause or resume the process of a node',
     description:
       'A node that was killed or stopped stays down until it is started, or until its `lease` ends. A start also brings back a node in `cluster.stopped`. It responds when the node does, or with 409 `start-failed` and the cause. 409 `last-node` for the last running node, 409 `no-cluster` if `minichain cluster` does not run this node.',
+    isBodyOptional: true,
   })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
   async process(
     @Param('id', { schema: nodeIdSchema }) id: string,
     @Param('verb', { schema: verbSchema }) verb: ProcessVerb,
@@ -220,30 +202,24 @@ export class LabController {
   }
 
   @Post('add')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Start new nodes, each of which knows one address',
     description:
       'Responds when their processes have been started. The nodes stop when the cluster ends or leaves the chain, and keep their data. 409 `cannot-add` names what prevents it, 409 `not-running` if `via` is down, and 409 `no-cluster` if `minichain cluster` does not run this node.',
+    isBodyOptional: true,
   })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
   async addNodes(@Body({ schema: addRequestSchema }) request: AddRequest): Promise<LabView> {
     const added = await this.cluster.add(request);
     return { ...this.lab.view(), added: [...added] };
   }
 
   @Post('nodes/:id/remove')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Stop an added node, and delete its data',
     description:
       '409 `cannot-remove` for a node that was not added. Without `force`: 409 `not-running` if the node is down, and 409 `not-shared` if it has an entry or a payment that no other running node has.',
+    isBodyOptional: true,
   })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
   async removeNode(
     @Param('id', { schema: nodeIdSchema }) id: string,
     @Body({ schema: removeRequestSchema }) request: RemoveRequest,
@@ -259,29 +235,23 @@ export class LabController {
   }
 
   @Post('leave')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Make this node refuse posts, and check that the others have its entries and payments',
     description:
       'This is the first step of POST /lab/nodes/{id}/remove. The node takes posts again after 30 s, or at once if it responds with 409 `not-shared`.',
   })
-  @ApiOkResponse(LAB)
   async leave(@Req() caller: FastifyRequest): Promise<LabView> {
     await this.leaving.prepare(caller);
     return this.lab.view();
   }
 
   @Post('new-chain')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Restart all nodes with an empty chain',
     description:
       'The new chain is a network with its own name. Omitted rules are copied from the first chain, and the old data is kept. The nodes stop after the response; GET /network shows which chain a node is on. 409 `chain-changing` while a switch is in progress, and 409 `class-running` in a cluster with a class.',
+    isBodyOptional: true,
   })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
   async makeChain(
     @Body({ schema: newChainRequestSchema }) request: NewChainRequest,
     @Res({ passthrough: true }) reply: FastifyReply,
@@ -292,14 +262,11 @@ export class LabController {
   }
 
   @Post('chains/:name')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Switch all nodes to another chain, or back',
     description:
       'The nodes stop after the response. 404 `unknown-chain` lists the available chains. 409 `class-running` in a cluster with a class.',
   })
-  @ApiOkResponse(LAB)
   async chooseChain(
     @Param('name', { schema: chainNameSchema }) name: string,
     @Res({ passthrough: true }) reply: FastifyReply,
@@ -315,11 +282,7 @@ export class LabController {
   }
 
   @Post('pardon')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({ summary: "Lift this node's bans on the other nodes of the lab" })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
+  @ChangesLab({ summary: "Lift this node's bans on the other nodes of the lab", isBodyOptional: true })
   pardon(
     @Body({ schema: pardonRequestSchema }) request: PardonRequest,
     @Req() caller: FastifyRequest,
@@ -328,27 +291,21 @@ export class LabController {
   }
 
   @Post('heal')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Restore all links of the network',
     description:
       'All links of all nodes are restored and dialled immediately, and their bans on each other and on other nodes of this machine are lifted. The shape, processes and mining stay as they are.',
+    isBodyOptional: true,
   })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
   heal(@Body({ schema: leaseRequestSchema }) request: LeaseRequest, @Req() caller: FastifyRequest): Promise<LabView> {
     return this.orders.restore('heal', request, caller);
   }
 
   @Post('reset')
-  @HttpCode(200)
-  @Administers({ isGuarded: true })
-  @ApiOperation({
+  @ChangesLab({
     summary: 'Heal, end the shape, start all nodes, and mine as configured',
+    isBodyOptional: true,
   })
-  @ApiBody({ required: false })
-  @ApiOkResponse(LAB)
   reset(@Body({ schema: leaseRequestSchema }) request: LeaseRequest, @Req() caller: FastifyRequest): Promise<LabView> {
     return this.orders.restore('reset', request, caller);
   }

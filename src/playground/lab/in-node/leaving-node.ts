@@ -13,8 +13,8 @@ import { CLOCK } from '../../../node/base/common/injection-keys.js';
 import type { Clock } from '../../../node/base/common/time/clock.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import { MempoolService } from '../../../node/core/mempool/mempool.service.js';
-import { LabNetwork } from './lab-network.js';
-import { httpFor, type Caller } from './lab-nodes.js';
+import { LabNetwork, type OtherNode } from './lab-network.js';
+import { httpFor, LabNodes, notAsked, type Caller } from './lab-nodes.js';
 import type { LabView } from './lab-schemas.js';
 
 /** Time for the last posts to finish, and to reach the other nodes. */
@@ -23,7 +23,7 @@ const SETTLE_MS = 2_000;
 const REMOVAL_MS = 30_000;
 const MEMPOOL_PAGE = 1_000;
 
-/** Reads from another node. Returns undefined if that node does not have the thing, or does not respond. */
+/** Reads from another node. Returns undefined if that node does not have the thing. */
 type Read = <T>(path: string) => Promise<T | undefined>;
 
 @Injectable()
@@ -38,6 +38,7 @@ export class LeavingNode {
     private readonly chain: ChainService,
     private readonly mempool: MempoolService,
     private readonly network: LabNetwork,
+    private readonly nodes: LabNodes,
   ) {
     adapter.getInstance().addHook('preHandler', (request, { raw }, done) => {
       const access = operationOf(request)?.access;
@@ -60,9 +61,12 @@ export class LeavingNode {
     this.#runningChecks += 1;
     try {
       let loss: string | undefined;
-      await until(async () => (loss = await this.#findLoss(caller)) === undefined, {
+      const isSafe = async (): Promise<boolean> => (loss = await this.#findLoss(caller)) === undefined;
+      // Another node may be starting or stopping.
+      await until(isSafe, {
         timeoutMs: SETTLE_MS,
         intervalMs: 200,
+        isTransient: (error) => error instanceof HttpProblem,
       });
       if (loss !== undefined)
         throw new HttpProblem(409, 'not-shared', `${this.network.ownId} ${loss}, or force the removal`);
@@ -106,25 +110,25 @@ export class LeavingNode {
 
   /** Two nodes that are removed at the same time must not rely on each other. */
   async #stayingNodes(caller: Caller): Promise<Read[]> {
-    const running = this.network.others.filter(({ problem }) => problem === null);
-    const staying = running.map(async ({ url }) => {
-      const read = readerOf(url, caller);
-      const lab = await read<LabView>('/lab');
-      return lab === undefined || lab.isLeaving ? [] : [read];
-    });
-    return (await Promise.all(staying)).flat();
+    const readers = this.network.others
+      .filter(({ problem }) => problem === null)
+      .map((node) => this.#readerOf(node, caller));
+    const labs = await Promise.all(readers.map((read) => read<LabView>('/lab')));
+    return readers.filter((_, i) => labs[i]?.isLeaving !== true);
   }
-}
 
-function readerOf(url: string, caller: Caller): Read {
-  return async <T>(path: string) => {
-    try {
-      return (await httpFor(caller, url).json<T>('GET', path)).body;
-    } catch (error) {
-      if (error instanceof MinichainError) return undefined;
-      throw error;
-    }
-  };
+  #readerOf({ nodeId, url }: OtherNode, caller: Caller): Read {
+    return async <T>(path: string) => {
+      this.nodes.checkNotVacated(url);
+      try {
+        return (await httpFor(caller, url).json<T>('GET', path)).body;
+      } catch (error) {
+        if (!(error instanceof MinichainError)) throw error;
+        if (error.status === 404) return undefined;
+        throw notAsked(nodeId, error);
+      }
+    };
+  }
 }
 
 async function pendingIdsOf(read: Read): Promise<string[]> {

@@ -148,3 +148,10 @@ it('gives a node nothing of a removed one that had its id', () => {
   book.setNodes(['a', 'b', 'c'], ['a', 'b', 'c']);
   expect([read('c', 'mode'), read('c', 'partition'), cutPeers()]).toEqual([undefined, undefined, []]);
 });
+
+it('does not give a node the share of a removed one that had its id', () => {
+  book.apply({ ...RACE, shares: [['b', 90]] });
+  book.setNodes(['a'], ['a']);
+  book.setNodes(['a', 'b'], ['a', 'b']);
+  expect(read('b', 'hashRate')).toMatchObject({ percent: 50 });
+});

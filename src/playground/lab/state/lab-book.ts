@@ -134,7 +134,11 @@ export class LabBook {
   #forget(nodeId: string): void {
     const without = (groups: Groups): Groups =>
       groups.map((group) => group.filter((id) => id !== nodeId)).filter((group) => group.length > 0);
-    this.#list.edit((one) => (one.subject === 'partition' ? { ...one, value: without(one.value) } : one));
+    this.#list.edit((one) => {
+      if (one.subject === 'partition') return { ...one, value: without(one.value) };
+      if (one.subject !== 'race' || one.value === null) return one;
+      return { ...one, value: { ...one.value, shares: one.value.shares.filter(([id]) => id !== nodeId) } };
+    });
     this.#list.drop((one) => {
       if (one.subject === 'partition') return one.value.length < 2;
       return one.nodeId === nodeId || (one.subject === 'link' && one.value.peerId === nodeId);
