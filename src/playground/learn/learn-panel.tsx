@@ -22,9 +22,9 @@ import { chooseForm, ownForm } from '../../page/tree/camera.js';
 import { lazy } from '../../page/ui/lazy.jsx';
 import { ChapterLink } from './chapter-link.jsx';
 import type { Course, Guess, Story } from './chapter.js';
-import { FIRST_COURSE } from './course.jsx';
+import { FIRST_COURSE } from './content.jsx';
 import { answerOrder, markAt, type Mark } from './guesses.js';
-import { acceptLosses, begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './lesson.js';
+import { acceptLosses, begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './chapter-runner.js';
 import { markFinished } from './progress.js';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
@@ -39,10 +39,10 @@ function lazyChapters(load: () => Promise<Course>): FunctionComponent<{ readonly
   });
 }
 
-const MoneyChapters = lazyChapters(async () => (await import('./money/course.jsx')).MONEY_COURSE);
-const RulesChapters = lazyChapters(async () => (await import('./rules/course.jsx')).RULES_COURSE);
-const NetworkChapters = lazyChapters(async () => (await import('./network/course.jsx')).NETWORK_COURSE);
-const WalletsChapters = lazyChapters(async () => (await import('./wallets/course.jsx')).WALLETS_COURSE);
+const MoneyChapters = lazyChapters(async () => (await import('./money/content.jsx')).MONEY_COURSE);
+const RulesChapters = lazyChapters(async () => (await import('./rules/content.jsx')).RULES_COURSE);
+const NetworkChapters = lazyChapters(async () => (await import('./network/content.jsx')).NETWORK_COURSE);
+const WalletsChapters = lazyChapters(async () => (await import('./wallets/content.jsx')).WALLETS_COURSE);
 
 export function LearnPanel({ number }: { readonly number: number }): JSX.Element {
   if (finalBlock.value !== undefined) {

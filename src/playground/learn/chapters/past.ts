@@ -6,7 +6,7 @@ import { branchAt, type Branch } from '../../../page/past/branch.js';
 import { publish, sendBlock } from '../../cheats/page/send-block.jsx';
 import { outcomeText } from '../../cheats/rules.js';
 import type { Chapter, Play } from '../chapter.js';
-import { showPicture } from '../lesson.js';
+import { showPicture } from '../chapter-runner.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
 import { agree, blockOf, heightOf, liveNode, mineAt, postTo } from '../world.js';
 

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { lesson } from '../lesson.js';
+import { lesson } from '../chapter-runner.js';
 import { WithBadges } from '../with-badges.jsx';
 
 /** Says what a step's action is waiting for. */

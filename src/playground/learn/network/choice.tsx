@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { lesson } from '../lesson.js';
+import { lesson } from '../chapter-runner.js';
 
 interface ChoiceProps<T> {
   readonly legend: string;

@@ -56,7 +56,7 @@ async function start(): Promise<void> {
   await loadTexts('first');
   // The lesson sheet opens in a tab of its own, and needs no nodes.
   if (new URLSearchParams(location.search).has('sheet')) {
-    const { LessonSheet } = await import('../../class/page/lesson-sheet.jsx');
+    const { LessonSheet } = await import('../../learn/lesson-sheet.jsx');
     show(<LessonSheet />);
     return;
   }

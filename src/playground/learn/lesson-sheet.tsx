@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
-import { ARE_NODES_REACHABLE } from '../../../page/model/capabilities.js';
-import { t } from '../../../common/text/texts.js';
-import { LanguageSwitch } from '../../../page/language/language.jsx';
-import { canReload } from '../../../page/model/reload.js';
+import { ARE_NODES_REACHABLE } from '../../page/model/capabilities.js';
+import { t } from '../../common/text/texts.js';
+import { LanguageSwitch } from '../../page/language/language.jsx';
+import { canReload } from '../../page/model/reload.js';
 import './lesson-sheet.css';
 
 const CHAPTERS = [

@@ -8,7 +8,7 @@ import { planCluster } from '../cluster/plan/plan-cluster.js';
 import type { Terminal } from '../../cli/kit/output/terminal.js';
 import { chooseHost } from './choose-host.js';
 import { ClassData } from './class-data.js';
-import { Lesson } from './lesson.js';
+import { Lesson } from './classroom.js';
 
 let directory: ReturnType<typeof removableDirectory>;
 let said: string;

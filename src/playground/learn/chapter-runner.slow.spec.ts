@@ -11,7 +11,7 @@ import { openReplay, replay } from '../../page/model/replay.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { isFollowing, pan } from '../../page/tree/camera.js';
 import type { Chapter, Course, Step } from './chapter.js';
-import { begin, end, guess, lesson, press } from './lesson.js';
+import { begin, end, guess, lesson, press } from './chapter-runner.js';
 import { waitUntil, watchedStep } from './watched-step.js';
 import { branchOf, liveNode, liveNodes, mineAt } from './world.js';
 
