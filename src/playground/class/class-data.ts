@@ -22,7 +22,7 @@ export class ClassData {
   ) {}
 
   /**
-   * Creates the data of a new class, or opens the data of an earlier lesson.
+   * Creates the data of a new class, or opens the data of an earlier class.
    * @param directory defaults to a new directory under `data`.
    * @throws CliError if the directory contains other data or is not writable.
    */

@@ -8,7 +8,7 @@ import { planCluster } from '../cluster/plan/plan-cluster.js';
 import type { Terminal } from '../../cli/kit/output/terminal.js';
 import { chooseHost } from './choose-host.js';
 import { ClassData } from './class-data.js';
-import { Lesson } from './classroom.js';
+import { Classroom } from './classroom.js';
 
 let directory: ReturnType<typeof removableDirectory>;
 let said: string;
@@ -73,25 +73,25 @@ describe('ClassData', () => {
     expect(ClassData.open(one!.directory).network).toBe(one!.network);
   });
 
-  it('keeps its room code, so that the link and QR code of an earlier lesson stay valid', () => {
+  it('keeps its room code, so that the link and QR code of an earlier class stay valid', () => {
     const { code, directory: path } = ClassData.open(join(directory.path, 'one'));
     expect(code).toMatch(/^\w{4}$/);
     expect(ClassData.open(path).code).toBe(code);
   });
 });
 
-describe('at the end of a lesson', () => {
-  async function played(tty: Terminal, fresh = false): Promise<Lesson> {
+describe('at the end of a class', () => {
+  async function played(tty: Terminal, fresh = false): Promise<Classroom> {
     const dataDir = join(directory.path, 'class');
-    const lesson = await Lesson.prepare({ classHost: '192.168.1.20', classPort: 8080, dataDir, fresh }, tty);
-    const env = { ...lesson.env, MINICHAIN_LAB_ENABLED: 'true' };
-    const [first] = lesson.open(planCluster({ nodes: 3, configDir: undefined, dataDir, env }));
+    const classroom = await Classroom.prepare({ classHost: '192.168.1.20', classPort: 8080, dataDir, fresh }, tty);
+    const env = { ...classroom.env, MINICHAIN_LAB_ENABLED: 'true' };
+    const [first] = classroom.open(planCluster({ nodes: 3, configDir: undefined, dataDir, env }));
     expect(first!.config).toMatchObject({
       class: { host: '192.168.1.20', port: 8080 },
       node: { httpHost: '127.0.0.1', p2pHost: '127.0.0.1' },
     });
     for (const name of ['node1', 'node2', 'certs']) mkdirSync(join(dataDir, name));
-    return lesson;
+    return classroom;
   }
 
   it.each<[string, string[] | undefined, 'keep' | 'delete' | undefined, boolean, boolean]>([
@@ -104,29 +104,29 @@ describe('at the end of a lesson', () => {
     ['is kept if the page requests it', ['delete'], 'keep', false, true],
     ['is kept if the page requests it, even with --fresh', undefined, 'keep', true, true],
   ])('the chain %s', async (_name, lines, chain, fresh, stays) => {
-    const lesson = await played(terminal(lines), fresh);
-    expect(await lesson.end(chain)).toBe(stays ? 'keep' : 'delete');
-    expect(existsSync(lesson.directory)).toBe(stays);
-    expect(said).toContain(stays ? `cluster --class --data-dir ${lesson.directory}` : 'is deleted');
+    const classroom = await played(terminal(lines), fresh);
+    expect(await classroom.end(chain)).toBe(stays ? 'keep' : 'delete');
+    expect(existsSync(classroom.directory)).toBe(stays);
+    expect(said).toContain(stays ? `cluster --class --data-dir ${classroom.directory}` : 'is deleted');
   });
 
   it('unrelated files in the directory are kept', async () => {
-    const lesson = await played(terminal(['delete']));
-    writeFileSync(join(lesson.directory, 'notes.txt'), 'mine');
-    await lesson.end(undefined);
-    expect(readdirSync(lesson.directory)).toEqual(['notes.txt']);
+    const classroom = await played(terminal(['delete']));
+    writeFileSync(join(classroom.directory, 'notes.txt'), 'mine');
+    await classroom.end(undefined);
+    expect(readdirSync(classroom.directory)).toEqual(['notes.txt']);
     expect(said).toContain('deleted, except for other files in');
   });
 
   it('no data is left if the cluster cannot start, but the chain is kept if it fails later', async () => {
     const dataDir = join(directory.path, 'unused');
     const options = { classHost: '192.168.1.20', classPort: 8080 };
-    await (await Lesson.prepare({ ...options, dataDir }, terminal([]))).abort();
+    await (await Classroom.prepare({ ...options, dataDir }, terminal([]))).abort();
     expect(existsSync(dataDir)).toBe(false);
-    const lesson = await played(terminal(['delete']));
-    await lesson.abort();
-    expect(existsSync(join(lesson.directory, 'node1'))).toBe(true);
-    expect(said).toContain(`stays in ${lesson.directory}`);
+    const classroom = await played(terminal(['delete']));
+    await classroom.abort();
+    expect(existsSync(join(classroom.directory, 'node1'))).toBe(true);
+    expect(said).toContain(`stays in ${classroom.directory}`);
   });
 
   it('the remedy for a lost address reopens the same chain at the new one', async () => {

@@ -22,7 +22,7 @@ const SETTINGS = {
   MINICHAIN_RPC_HOST: '127.0.0.1',
 };
 
-export interface LessonOptions {
+export interface ClassroomOptions {
   readonly classHost?: string | undefined;
   readonly classPort: number;
   /** See ClassData.open. */
@@ -34,7 +34,7 @@ export interface LessonOptions {
 /**
  * A class that runs on a cluster. Manages the class's data and join link, and keeps or deletes its chain at the end.
  */
-export class Lesson {
+export class Classroom {
   #nodes: readonly PlannedNode[] = [];
 
   private constructor(
@@ -45,11 +45,11 @@ export class Lesson {
   ) {}
 
   /** @throws CliError */
-  static async prepare(options: LessonOptions, terminal: Terminal): Promise<Lesson> {
+  static async prepare(options: ClassroomOptions, terminal: Terminal): Promise<Classroom> {
     const host = options.classHost ?? (await chooseHost(terminal));
     const data = ClassData.open(options.dataDir);
     const link = `http://${formatAddress({ host, port: options.classPort })}/?r=${data.code}`;
-    return new Lesson(data, link, options.fresh === true, terminal);
+    return new Classroom(data, link, options.fresh === true, terminal);
   }
 
   get directory(): string {

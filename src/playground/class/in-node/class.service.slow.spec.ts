@@ -70,7 +70,7 @@ it('a mining mode set in the lab applies whether or not guests mine', async () =
   expect(lab.view().mining.mode).toBe('off');
 });
 
-it('guests of a later lesson on the same chain get new numbers', async () => {
+it('guests of a later class on the same chain get new numbers', async () => {
   const hand = new SimulatedMiner(node.app.get(WorkDesk), 'guest 2', 5_000, 100);
   for (let ms = 0; hand.blocks === 0 && ms < 60_000; ms += 500) {
     await network.pass(500);

@@ -268,12 +268,12 @@ export class ClassService implements Service {
     this.#storeApproval();
   }
 
-  /** @throws HttpProblem if this node is not run by a cluster, because only a cluster can end the lesson. */
+  /** @throws HttpProblem if this node is not run by a cluster, because only a cluster can end the class. */
   checkEnd(): void {
     this.cluster.checkCluster();
   }
 
-  /** Ends the lesson and stops all nodes of the cluster. */
+  /** Ends the class and stops all nodes of the cluster. */
   async end(chain: ChainEnd): Promise<void> {
     this.endStreams();
     await this.cluster.endCluster(chain);

@@ -69,7 +69,7 @@ export class RoomNotifier {
     });
   }
 
-  /** Notifies all guests that the lesson is over and closes their streams. */
+  /** Notifies all guests that the class is over and closes their streams. */
   end(): void {
     this.#next?.cancel();
     for (const { stream } of this.deps.guests.all) {

@@ -43,7 +43,7 @@ export function ClassPanel({ view }: { readonly view: ClassView }): JSX.Element 
         <Guests guests={guests} />
         <Messages view={view} />
       </div>
-      <EndOfLesson />
+      <EndOfClass />
     </Panel>
   );
 }
@@ -201,9 +201,9 @@ function Messages({ view: { messages, guests } }: { readonly view: ClassView }):
 }
 
 /**
- * Controls for ending the lesson. All nodes stop when it ends, so the user must first choose whether to keep the chain.
+ * Controls for ending the class. All nodes stop when it ends, so the user must first choose whether to keep the chain.
  */
-function EndOfLesson(): JSX.Element {
+function EndOfClass(): JSX.Element {
   const [step, setStep] = useState<'idle' | 'asks' | 'keep' | 'delete'>('idle');
   const end = async (chain: 'keep' | 'delete'): Promise<void> => {
     if (await changeClass('POST /class/end', { body: { chain } }, t('class.over'))) setStep(chain);
