@@ -2,11 +2,11 @@
 import { t } from '../../page/model/format.js';
 import { newChain } from '../lab/page/calls.js';
 import { currentChain } from '../lab/page/lab.js';
-import type { CourseChain } from './chapter.js';
+import type { LessonChain } from './chapter.js';
 import { canChangeChain, canMineFor } from './own-chains.js';
 import { leaveAfterLesson, oneAtATime, startedChain, switchChain } from './switch-chain.js';
 
-export const BLOCKS_CHAIN: CourseChain = {
+export const BLOCKS_CHAIN: LessonChain = {
   isOptional: true,
   isInUse,
   async enter(labState, say) {

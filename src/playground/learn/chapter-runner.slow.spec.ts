@@ -11,7 +11,7 @@ import { openReplay, replay } from '../../page/model/replay.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { isFollowing, pan } from '../../page/tree/camera.js';
 import type { Chapter, Course, Step } from './chapter.js';
-import { begin, end, guess, lesson, press } from './chapter-runner.js';
+import { begin, end, guess, chapterState, press } from './chapter-runner.js';
 import { waitUntil, watchedStep } from './watched-step.js';
 import { branchOf, liveNode, liveNodes, mineAt } from './world.js';
 
@@ -65,7 +65,7 @@ async function mining(blocks: number, more: Partial<Step> = {}): Promise<Step> {
 }
 
 async function reach(phase: string, at = 0): Promise<void> {
-  await expect.poll(() => lesson.value).toMatchObject({ phase, at });
+  await expect.poll(() => chapterState.value).toMatchObject({ phase, at });
 }
 
 async function open(...steps: Step[]): Promise<void> {
@@ -77,8 +77,8 @@ it('a chapter stops when the nodes run another chain', async () => {
   begin(courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), 1);
   await reach('ready');
   change(homeUrl(), { status: { ...home.value!.status!, genesis: 'f'.repeat(64) } });
-  expect(lesson.value).toMatchObject({ phase: 'stopped', play: { steps: [] } });
-  expect(lesson.value?.error).toContain('another chain');
+  expect(chapterState.value).toMatchObject({ phase: 'stopped', play: { steps: [] } });
+  expect(chapterState.value?.error).toContain('another chain');
 });
 
 it('closing a stopped lesson leaves the nodes on the chain that somebody else chose', async () => {
@@ -97,12 +97,12 @@ describe('a step', () => {
   it('leads to the next one, and the last one to the explanation', async () => {
     await open(await mining(1), step({ text: () => 'Press it again.' }));
     const pressed = press();
-    expect(lesson.value?.phase).toBe('acting');
+    expect(chapterState.value?.phase).toBe('acting');
     await pressed;
-    expect(lesson.value).toMatchObject({ phase: 'ready', at: 1 });
+    expect(chapterState.value).toMatchObject({ phase: 'ready', at: 1 });
     expect(announcement.value).toBe('Press it again.');
     await press();
-    expect(lesson.value?.phase).toBe('over');
+    expect(chapterState.value?.phase).toBe('over');
     expect(announcement.value).toBe('That is why.');
   });
 
@@ -142,30 +142,30 @@ describe('a step', () => {
     const failing = watchedStep({ text: () => 'Watch.' }, () => Promise.reject(new Error('No luck.')));
     await open(step(), failing);
     await press();
-    expect(lesson.value).toMatchObject({ phase: 'stopped', error: 'No luck.' });
+    expect(chapterState.value).toMatchObject({ phase: 'stopped', error: 'No luck.' });
   });
 
   it('whose node has gone says so', async () => {
     await open(step({ act: async () => mineAt(liveNode('node-3')) }));
     await press();
-    expect(lesson.value).toMatchObject({ phase: 'ready', error: 'node-3 is not running.' });
+    expect(chapterState.value).toMatchObject({ phase: 'ready', error: 'node-3 is not running.' });
   });
 
   it('that is repeated offers its button until it is complete', async () => {
     await open(await mining(2, { isRepeated: true }));
     await press();
-    expect(lesson.value?.phase).toBe('ready');
+    expect(chapterState.value?.phase).toBe('ready');
     await press();
-    expect(lesson.value?.phase).toBe('over');
+    expect(chapterState.value?.phase).toBe('over');
   });
 
   it('that fails shows the reason, and can be tried again', async () => {
     const act = vi.fn<() => Promise<void>>().mockRejectedValueOnce(new Error('No luck.'));
     await open(step({ act }));
     await press();
-    expect(lesson.value).toMatchObject({ phase: 'ready', error: 'No luck.' });
+    expect(chapterState.value).toMatchObject({ phase: 'ready', error: 'No luck.' });
     await press();
-    expect(lesson.value).toMatchObject({ phase: 'over', error: '' });
+    expect(chapterState.value).toMatchObject({ phase: 'over', error: '' });
   });
 
   it('that takes long is marked as late, but has no time limit', async () => {
@@ -174,13 +174,13 @@ describe('a step', () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
     const pressed = press();
     await vi.advanceTimersByTimeAsync(10_000);
-    expect(lesson.value).toMatchObject({ phase: 'waiting', isLate: false });
+    expect(chapterState.value).toMatchObject({ phase: 'waiting', isLate: false });
     await vi.advanceTimersByTimeAsync(120_000);
-    expect(lesson.value).toMatchObject({ phase: 'waiting', isLate: true });
+    expect(chapterState.value).toMatchObject({ phase: 'waiting', isLate: true });
     isDone = true;
     await vi.advanceTimersByTimeAsync(1_000);
     await pressed;
-    expect(lesson.value).toMatchObject({ phase: 'ready', at: 1, isLate: false });
+    expect(chapterState.value).toMatchObject({ phase: 'ready', at: 1, isLate: false });
   });
 
   it('brings back its picture when its button is pressed, and when the next one begins', async () => {
@@ -204,7 +204,7 @@ describe('a step', () => {
     guess(2);
     await press();
     guess(1);
-    expect(Object.fromEntries(lesson.value!.guesses)).toEqual({ 0: 2, 1: 1 });
+    expect(Object.fromEntries(chapterState.value!.guesses)).toEqual({ 0: 2, 1: 1 });
   });
 });
 
@@ -223,7 +223,7 @@ describe('a chapter', () => {
     if (settle === 'resolve') action.resolve();
     else action.reject(new Error('Too late.'));
     await pressed;
-    expect(lesson.value).toMatchObject({ phase: 'ready', at: 0, error: '' });
+    expect(chapterState.value).toMatchObject({ phase: 'ready', at: 0, error: '' });
   });
 
   it('stops waiting when the reader closes the lesson', async () => {
@@ -232,7 +232,7 @@ describe('a chapter', () => {
     await reach('waiting');
     end(courseOf());
     await pressed;
-    expect(lesson.value).toBeUndefined();
+    expect(chapterState.value).toBeUndefined();
   });
 
   it.each([
@@ -240,7 +240,7 @@ describe('a chapter', () => {
     ['can do without the lab starts', { isLabOptional: true }, 'ready'],
   ] as const)('that %s', async (_, more, phase) => {
     begin(courseOf(chapterOf([step()], { mining: 'off', ...more })), 1);
-    await expect.poll(() => lesson.value?.phase).toBe(phase);
+    await expect.poll(() => chapterState.value?.phase).toBe(phase);
   });
 
   it('begins only after the previous lesson has left its chain', async () => {
@@ -255,7 +255,7 @@ describe('a chapter', () => {
     end(course);
     begin(course, 1);
     await app.post('/mine');
-    expect(lesson.value?.phase).toBe('setting-up');
+    expect(chapterState.value?.phase).toBe('setting-up');
     leaving.resolve();
     await reach('ready');
     expect(order).toEqual(['left', 'entered']);

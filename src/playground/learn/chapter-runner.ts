@@ -36,7 +36,7 @@ import { until, type Condition } from './until.js';
  */
 const LATE_MS = 30_000;
 
-export interface Lesson {
+export interface ChapterState {
   readonly course: Course;
   /** The chapter's number as the reader sees it, from 1 in each course. */
   readonly number: number;
@@ -74,8 +74,8 @@ export interface Lesson {
  */
 const NOTHING: Play = { steps: [], explain: () => [] };
 
-const ownLesson = signal<Lesson | undefined>(undefined);
-export const lesson: ReadonlySignal<Lesson | undefined> = ownLesson;
+const ownState = signal<ChapterState | undefined>(undefined);
+export const chapterState: ReadonlySignal<ChapterState | undefined> = ownState;
 let running = new AbortController();
 /** The run of a chapter whose chain the page's writes name. */
 let pinnedBy: AbortSignal | undefined;
@@ -95,7 +95,7 @@ export function begin(course: Course, number: number): void {
   setLessonOpen(true);
   tolerateChanges();
   const chapter = course.chapters[number - 1]!;
-  ownLesson.value = {
+  ownState.value = {
     course,
     number,
     chapter,
@@ -112,7 +112,7 @@ export function begin(course: Course, number: number): void {
   showPicture();
   // The previous chapter may have ended far down the page, at the verdicts or the messages.
   scrollTo(0, 0);
-  void prepare(ownLesson.value, running.signal);
+  void prepare(ownState.value, running.signal);
 }
 
 /** Ends the lesson, and undoes what it has changed. */
@@ -129,7 +129,7 @@ export function end({ chain }: Course): void {
   });
   if (currentChain.peek()?.lesson !== undefined) void whileLeavingChain(left);
   setLessonOpen(false);
-  ownLesson.value = undefined;
+  ownState.value = undefined;
 }
 
 /** Lets the chapter begin, although the reader loses what it has asked about. */
@@ -149,7 +149,7 @@ upset.subscribe((reason) => {
   if (reason === undefined) return;
   permission = reason === 'changed' ? 'unasked' : 'withheld';
   // The reader may play with the lab after a chapter, and its conclusion still holds.
-  if (lesson.peek()?.phase !== 'over') stop(t(`learn.${reason}`));
+  if (chapterState.peek()?.phase !== 'over') stop(t(`learn.${reason}`));
   else if (reason === 'takenOver') void turns.run(releaseLab);
 });
 
@@ -166,18 +166,18 @@ export function placeOf(play: Play): Route {
 
 /** Brings back the current step's picture, whatever the reader has opened and wherever they have moved the tree. */
 export function showPicture(): void {
-  goTo(placeOf(lesson.peek()!.play));
+  goTo(placeOf(chapterState.peek()!.play));
   if (replay.peek()?.isPlaying === false) closeReplay();
   if (!isFollowing.peek()) followTip();
 }
 
 export function guess(answer: number): void {
-  change({ guesses: new Map(lesson.peek()!.guesses).set(lesson.peek()!.at, answer) });
+  change({ guesses: new Map(chapterState.peek()!.guesses).set(chapterState.peek()!.at, answer) });
 }
 
 export async function press(): Promise<void> {
   const { signal: ended } = running;
-  const { chapter, play, at } = lesson.peek()!;
+  const { chapter, play, at } = chapterState.peek()!;
   const step = play.steps[at]!;
   if (chapter.needsNewChain && at === 0) {
     await agreeTo(outsideNodes, ended);
@@ -197,7 +197,7 @@ export async function press(): Promise<void> {
   await watch(ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
 }
 
-async function prepare({ course, number, chapter }: Lesson, ended: AbortSignal): Promise<void> {
+async function prepare({ course, number, chapter }: ChapterState, ended: AbortSignal): Promise<void> {
   const { mining } = chapter;
   try {
     await turns.drained();
@@ -296,7 +296,7 @@ async function agreeTo(findLosses: () => readonly string[], ended: AbortSignal):
   if (losses.length === 0) return;
   change({ phase: 'asking', losses, isLate: false });
   // The reader may answer by closing the other tab.
-  await until(() => lesson.peek()?.phase !== 'asking' || findLosses().length === 0, ended, Infinity);
+  await until(() => chapterState.peek()?.phase !== 'asking' || findLosses().length === 0, ended, Infinity);
   if (!ended.aborted) acceptLosses();
 }
 
@@ -349,7 +349,7 @@ async function findLab(ended: AbortSignal): Promise<boolean> {
 }
 
 async function enter(at: number, ended: AbortSignal): Promise<void> {
-  const { play, chapter } = lesson.peek()!;
+  const { play, chapter } = chapterState.peek()!;
   const step = play.steps[at];
   // Such a chapter starts its chain in the first step.
   if (chapter.needsNewChain && at === 1) pin(ended);
@@ -369,17 +369,17 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
 
 /** Waits, without a time limit, until the current step is complete. */
 async function watch(ended: AbortSignal): Promise<void> {
-  const { play, at } = lesson.peek()!;
+  const { play, at } = chapterState.peek()!;
   change({ phase: 'waiting' });
   await waitFor(() => play.steps[at]!.hasHappened(), ended);
   if (!ended.aborted) await enter(at + 1, ended);
 }
 
 function waitFor(condition: Condition, ended: AbortSignal): Promise<void> {
-  return until(condition, ended, LATE_MS, () => lesson.peek()!.isLate || change({ isLate: true }));
+  return until(condition, ended, LATE_MS, () => chapterState.peek()!.isLate || change({ isLate: true }));
 }
 
-function change(changes: Partial<Lesson>): void {
-  const now = lesson.peek();
-  if (now !== undefined) ownLesson.value = { ...now, ...changes };
+function change(changes: Partial<ChapterState>): void {
+  const now = chapterState.peek();
+  if (now !== undefined) ownState.value = { ...now, ...changes };
 }

@@ -80,7 +80,7 @@ export interface Chapter {
 }
 
 /** The chain that a course needs for its chapters with `mining`. */
-export interface CourseChain {
+export interface LessonChain {
   /** Whether the course uses the reader's chain where the nodes cannot change theirs. */
   readonly isOptional?: true;
   /** Reports whether the cluster is on such a chain, and `enter` can keep it. */
@@ -106,7 +106,7 @@ export interface Course {
   readonly chapters: readonly Chapter[];
   /** The links to other lessons. */
   readonly others: readonly { label(): string; readonly number: number }[];
-  readonly chain?: CourseChain;
+  readonly chain?: LessonChain;
   /** Returns what the stage shows while the chapter has no `subject` of its own. */
   subject?(): JSX.Element;
   /** Returns the list items that say where to go after the last chapter. */

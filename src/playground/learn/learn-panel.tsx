@@ -24,7 +24,17 @@ import { ChapterLink } from './chapter-link.jsx';
 import type { Course, Guess, Story } from './chapter.js';
 import { FIRST_COURSE } from './content.jsx';
 import { answerOrder, markAt, type Mark } from './guesses.js';
-import { acceptLosses, begin, end, guess, lesson, placeOf, press, showPicture, type Lesson } from './chapter-runner.js';
+import {
+  acceptLosses,
+  begin,
+  end,
+  guess,
+  chapterState,
+  placeOf,
+  press,
+  showPicture,
+  type ChapterState,
+} from './chapter-runner.js';
 import { markFinished } from './progress.js';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
@@ -66,7 +76,7 @@ function Chapters({ course, address }: { readonly course: Course; readonly addre
   // A play keeps the texts that it began with, so a change of language restarts the chapter.
   useEffect(() => begin(course, number), [course, number, locale()]);
   useEffect(() => () => end(course), [course]);
-  const now = lesson.value;
+  const now = chapterState.value;
   const subject = now?.play.subject?.() ?? (now?.phase === 'other-network' ? undefined : course.subject?.());
   const isOver = now?.phase === 'over';
   const explainsTree = isOver && subject === undefined;
@@ -102,7 +112,7 @@ function showCards(): () => void {
   };
 }
 
-function Contents({ course, number }: Pick<Lesson, 'course' | 'number'>): JSX.Element {
+function Contents({ course, number }: Pick<ChapterState, 'course' | 'number'>): JSX.Element {
   return (
     <nav aria-label={t('learn.chapters')}>
       {course.title !== undefined && <b>{course.title()}</b>}
@@ -132,7 +142,7 @@ function Contents({ course, number }: Pick<Lesson, 'course' | 'number'>): JSX.El
   );
 }
 
-function Played({ now }: { readonly now: Lesson }): JSX.Element {
+function Played({ now }: { readonly now: ChapterState }): JSX.Element {
   const { course, chapter, number, phase, at, setUp, play, guesses } = now;
   const mark = markAt(play.steps, guesses, phase === 'over' ? play.steps.length : at);
   const isElsewhere = play.steps.length > 0 && hrefOf(route.value) !== hrefOf(placeOf(play));
@@ -212,7 +222,7 @@ function ChainAhead(): JSX.Element {
   );
 }
 
-function Task({ now: { course, number, play, at, phase, guesses } }: { readonly now: Lesson }): JSX.Element {
+function Task({ now: { course, number, play, at, phase, guesses } }: { readonly now: ChapterState }): JSX.Element {
   const step = play.steps[at]!;
   const isOpen = step.guess === undefined || guesses.has(at);
   return (
@@ -280,7 +290,7 @@ function Marked({ guess: { question, answers, right }, chosen }: Mark): JSX.Elem
   );
 }
 
-function Over({ now: { play } }: { readonly now: Lesson }): JSX.Element {
+function Over({ now: { play } }: { readonly now: ChapterState }): JSX.Element {
   return (
     <div class="over">
       <h3>{t('learn.happened')}</h3>
@@ -316,7 +326,7 @@ function Further({ course }: { readonly course: Course }): JSX.Element {
   );
 }
 
-function Next({ now: { course, number } }: { readonly now: Lesson }): JSX.Element {
+function Next({ now: { course, number } }: { readonly now: ChapterState }): JSX.Element {
   const nextAddress = course.firstNumber + number;
   const nextLesson =
     course.ending === undefined ? course.others.find((other) => other.number === nextAddress) : undefined;
@@ -341,7 +351,11 @@ function Next({ now: { course, number } }: { readonly now: Lesson }): JSX.Elemen
 }
 
 /** Offers to restart the chapter after an error, or if the network is not in the state that the chapter needs. */
-function Restart({ now: { course, number, chapter, phase, error } }: { readonly now: Lesson }): JSX.Element | null {
+function Restart({
+  now: { course, number, chapter, phase, error },
+}: {
+  readonly now: ChapterState;
+}): JSX.Element | null {
   if (phase === 'chain-ahead' && chainAhead.value !== undefined) return null;
   const trouble = phase === 'stopped' ? undefined : troubleOf(chapter);
   if (trouble === undefined && error === '') return null;

@@ -9,7 +9,7 @@ import { request } from '../../../page/model/rest.js';
 import { Instead } from '../../lab/page/instead.jsx';
 import { newChain } from '../../lab/page/calls.js';
 import { lab } from '../../lab/page/lab.js';
-import type { CourseChain } from '../chapter.js';
+import type { LessonChain } from '../chapter.js';
 import { canMineFor, purposeOf, type Purpose } from '../own-chains.js';
 import { oneAtATime, startedChain, switchChain } from '../switch-chain.js';
 
@@ -20,7 +20,7 @@ const NEEDED_CENTS = 10_000;
 
 type Obstacle = 'noCoins' | 'noRewards' | 'noLab';
 
-type CoinChain = Pick<CourseChain, 'isInUse' | 'enter'>;
+type CoinChain = Pick<LessonChain, 'isInUse' | 'enter'>;
 
 /** The halving interval is short enough for the reader to mine through it. */
 export const MONEY_CHAIN: CoinChain = coinChain('money', 10);

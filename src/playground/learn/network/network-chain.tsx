@@ -5,7 +5,7 @@ import { t } from '../../../page/model/format.js';
 import { newChain } from '../../lab/page/calls.js';
 import { lab, labNodes, labUrl } from '../../lab/page/lab.js';
 import { perform } from '../../lab/page/send-calls.js';
-import type { CourseChain } from '../chapter.js';
+import type { LessonChain } from '../chapter.js';
 import { canMineFor, purposeOf } from '../own-chains.js';
 import { leaveAfterLesson, oneAtATime, startedChain, switchChain } from '../switch-chain.js';
 import { PlayInTab } from './play-in-tab.jsx';
@@ -18,7 +18,7 @@ const NEWCOMERS = 2;
 /** With more newcomers than this, the map is crowded, so the lesson starts afresh. */
 const MAX_NEWCOMERS = 4;
 
-export const NETWORK_CHAIN: CourseChain = {
+export const NETWORK_CHAIN: LessonChain = {
   isInUse,
   async enter(labState, say) {
     if (labState !== 'on' || lab.peek()?.cluster?.canAdd !== true || networkSize() + NEWCOMERS > MAX.nodes) {

@@ -2,7 +2,7 @@ import { rich, t } from '../../../page/model/format.js';
 import { FIRST_MONEY_CHAPTER, FIRST_WALLETS_CHAPTER } from '../../../page/model/route.js';
 import { Instead } from '../../lab/page/instead.jsx';
 import { lab } from '../../lab/page/lab.js';
-import type { Course, CourseChain } from '../chapter.js';
+import type { Course, LessonChain } from '../chapter.js';
 import { coinChain } from '../money/lesson-chain.jsx';
 import { WALLETS_HALVING_INTERVAL } from '../own-chains.js';
 import { endInSandbox, leaveOrEnterSandbox } from '../money/sandbox-ending.js';
@@ -11,7 +11,7 @@ import { CHAPTERS } from './chapters.js';
 const OWN_CHAIN = coinChain('wallets', WALLETS_HALVING_INTERVAL);
 
 /** The chapters fill blocks and cause a fork, so they never use the reader's chain, as "Money" may. */
-const enter: CourseChain['enter'] = (labState, say) => {
+const enter: LessonChain['enter'] = (labState, say) => {
   if (labState === 'on' && lab.peek()?.cluster != null) return OWN_CHAIN.enter(labState, say);
   return Promise.resolve(
     <>

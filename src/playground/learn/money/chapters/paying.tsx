@@ -10,7 +10,7 @@ import { t } from '../../../../page/model/format.js';
 import { loadNetwork } from '../../../../page/model/network-params.js';
 import { request } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
-import { lesson } from '../../chapter-runner.js';
+import { chapterState } from '../../chapter-runner.js';
 import { blockOf, branchOf, liveNode, type LiveNode } from '../../world.js';
 import { draftOf, largestPart, limitsOf, type Draft } from '../draft.js';
 import { hasValidSignature, withEdit, type Edit } from '../edit-payment.js';
@@ -64,7 +64,7 @@ function play(): Play {
     // A block that is sent after the reader has left would get a node banned in another chapter.
     const left = new AbortController();
     const stopWatching = effect(() => {
-      if (lesson.value?.play !== run) left.abort();
+      if (chapterState.value?.play !== run) left.abort();
     });
     try {
       const { height } = await branchOf(node);
