@@ -1,8 +1,6 @@
-import { globSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
-import { playLesson, Reader } from './reader.js';
+import { expect } from 'vitest';
+import { playLesson, type Reader } from './reader.js';
 import { BROKEN_GERMAN, FIRST_LESSON } from './summaries.js';
-import { VirtualTab } from './virtual-tab.js';
 
 /** Plays the steps of chapter 3 that take place outside the panel. */
 async function rewriteThePast(reader: Reader): Promise<void> {
@@ -19,7 +17,7 @@ async function rewriteThePast(reader: Reader): Promise<void> {
 }
 
 playLesson(
-  1,
+  'blocks',
   'de',
   FIRST_LESSON.map(([number, title, summary]) => [
     title,
@@ -32,11 +30,3 @@ playLesson(
     },
   ]),
 );
-
-it('each lesson in the menu has a file in this folder', async () => {
-  const reader = new Reader(await VirtualTab.open('?lang=en'));
-  onTestFinished(() => reader.tab.close());
-  await reader.click('.offers button', 'Lessons');
-  const files = reader.texts('.offers a b').map((name) => `${name.replace(/^\d+\. /, '').toLowerCase()}.slow.spec.ts`);
-  expect(globSync('*.slow.spec.ts', { cwd: import.meta.dirname }).toSorted()).toEqual(files.toSorted());
-});

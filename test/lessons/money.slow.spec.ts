@@ -3,7 +3,7 @@ import type { StoredBlock } from '../../src/client/answers.js';
 import { playLesson } from './reader.js';
 import { MONEY_LESSON } from './summaries.js';
 
-playLesson(11, 'en', [
+playLesson('money', 'en', [
   [
     'Where coins come from',
     async (reader) => {

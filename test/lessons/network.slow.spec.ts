@@ -50,7 +50,7 @@ async function stopRaceByKill(reader: Reader): Promise<void> {
   expect((await reader.lab(1)).mining.mode).toBe('off');
 }
 
-playLesson(18, 'en', [
+playLesson('network', 'en', [
   [
     'A block travels',
     async (reader) => {

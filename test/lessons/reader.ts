@@ -117,9 +117,8 @@ type ChapterTest = readonly [title: string, play: (reader: Reader) => Promise<vo
 /**
  * Defines one test for each chapter of a lesson, and fails if the lesson has others. The chapters are played in their
  * order and in one tab, as a learner would play them.
- * @param firstNumber the first chapter's number in the page's address.
  */
-export function playLesson(firstNumber: number, language: string, chapters: readonly ChapterTest[]): void {
+export function playLesson(name: string, language: string, chapters: readonly ChapterTest[]): void {
   const links = '.learn nav ol a';
   let reader: Reader;
   let before: Status;
@@ -128,7 +127,7 @@ export function playLesson(firstNumber: number, language: string, chapters: read
     await reader.tab.post(1, '/mine');
     before = await reader.status(1);
     await reader.click('.offers .menu > button');
-    await reader.click(`.offers a[href$="learn=${firstNumber}"]`);
+    await reader.click(`.offers a[href$="learn=${name}"]`);
   });
   afterAll(() => reader.tab.close());
 

@@ -12,7 +12,7 @@ async function expectNoLimits(reader: Reader): Promise<void> {
   expect(await limitsOf(reader)).toEqual([undefined, undefined, undefined]);
 }
 
-playLesson(15, 'en', [
+playLesson('rules', 'en', [
   [
     'A soft fork',
     async (reader) => {

@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import { playLesson } from './reader.js';
 
-playLesson(22, 'en', [
+playLesson('wallets', 'en', [
   [
     'Whose coins are they?',
     async (reader) => {

@@ -1,7 +1,6 @@
 // @alone: twelve nodes use both cores.
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { FIRST_NETWORK_CHAPTER, FIRST_RULES_CHAPTER } from '../../src/page/model/route.js';
 import { settleAfterEach } from '../support/settle-after-each.js';
 import { openBrowser } from './browser.js';
 import { changeChainUnder } from './chain-change.js';
@@ -21,8 +20,8 @@ afterAll(async () => {
 });
 
 it.each([
-  ['Rules', FIRST_RULES_CHAPTER],
-  ['Network', FIRST_NETWORK_CHAPTER + 3],
+  ['Rules', 'rules/soft'],
+  ['Network', 'network/stale'],
 ])(
   '"%s" stops when a second tab changes the chain',
   async (_, chapter) => {

@@ -9,7 +9,7 @@ import { visitForTest } from './visit-for-test.js';
  * that is held back, and arrives only afterwards.
  * @returns the page with the lesson.
  */
-export async function changeChainUnder(browser: Browser, chain: OwnChain, chapter: number): Promise<Page> {
+export async function changeChainUnder(browser: Browser, chain: OwnChain, chapter: string): Promise<Page> {
   const { cluster, own, status, waitUntilBack } = chain;
   const open = async (node: number, path: string): Promise<Page> =>
     (await visitForTest(browser, cluster.url(node), { path, reducedMotion: 'reduce' })).page;

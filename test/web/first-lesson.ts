@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { expect } from 'vitest';
+import { LESSONS } from '../../src/playground/learn/lessons.js';
 import type { ClusterProcess } from '../support/cluster-process.js';
 import { seriousFaults } from './axe.js';
 import { visit } from './browser.js';
@@ -96,10 +97,11 @@ export async function checkChapter(
   cluster: ClusterProcess,
   [number, title, summary]: (typeof FIRST_LESSON)[number],
 ): Promise<void> {
+  const path = `?learn=blocks/${LESSONS[0]!.chapters[number - 1]!.name}`;
   const { page, faults } = await visit(
     browser,
     { url: cluster.url(1) },
-    { bypassCSP: true, locale: 'de-AT', path: `?learn=${number}`, viewport: SCREEN, reducedMotion: 'reduce' },
+    { bypassCSP: true, locale: 'de-AT', path, viewport: SCREEN, reducedMotion: 'reduce' },
   );
   await page.getByRole('heading', { name: `${number} ${title}` }).waitFor();
   const text = await play(page, 0, () => checkOnPhone(page, number));

@@ -1,5 +1,7 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { readLanguage } from '../../src/page/language/language-folder.js';
+import { addressOf, chapterAt, LESSONS, minutesOf } from '../../src/playground/learn/lessons.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { settleAfterEach } from '../support/settle-after-each.js';
 import { seriousFaults } from './axe.js';
@@ -55,7 +57,7 @@ it('invites only on the overview, leads to the form, and goes away with the firs
   const page = await open({});
   const invitation = page.locator('.invitation');
   expect(await invitation.getByRole('link', { name: 'Start the first lesson' }).getAttribute('href')).toBe(
-    './?learn=1',
+    './?learn=blocks',
   );
   await page.getByRole('treeitem').click();
   await invitation.waitFor({ state: 'detached' });
@@ -94,19 +96,19 @@ it('leads to the form for entries on a chain with coins in minichain.html', asyn
 
 it('lists the lessons in their order with their progress, and opens one by keyboard', async () => {
   const page = await open({ bypassCSP: true });
-  await page.evaluate(() => {
-    for (const chapter of [11, 22, 23, 24, 25, 26]) localStorage.setItem(`finished chapter ${chapter}`, 'yes');
-  });
+  const [money, wallets] = [chapterAt('money').lesson, chapterAt('wallets').lesson];
+  const finished = [11, ...wallets.chapters.map((chapter) => chapter.alias ?? addressOf(wallets, chapter))];
+  await page.evaluate((chapters) => {
+    for (const chapter of chapters) localStorage.setItem(`finished chapter ${chapter}`, 'yes');
+  }, finished);
   await button(page, 'Lessons').press('Enter');
-  await expect
-    .poll(() => page.locator('.offers a').allTextContents())
-    .toEqual([
-      expect.stringMatching(/^1\. Blocks 45 min +How /),
-      expect.stringMatching(/^2\. Money 25 min 1 of 4 chapters Where /),
-      expect.stringMatching(/^3\. Rules 20 min +What /),
-      expect.stringMatching(/^4\. Network 20 min +How /),
-      expect.stringMatching(/^5\. Wallets 25 min Finished How /),
-    ]);
+  const english = readLanguage('en');
+  const progress: Record<string, string> = { money: `1 of ${money.chapters.length} chapters`, wallets: 'Finished' };
+  const lines = LESSONS.map((lesson, i) => {
+    const [title, about] = [english[`top.${lesson.menu}`], english[`top.${lesson.menu}.about`]];
+    return `${i + 1}. ${title} ${minutesOf(lesson)} min ${progress[lesson.name] ?? ''} ${about}`;
+  });
+  await expect.poll(() => page.locator('.offers a').allTextContents()).toEqual(lines);
   expect(await seriousFaults(page)).toEqual([]);
   for (const key of ['Tab', 'Enter']) await page.keyboard.press(key);
   await page.locator('.learn .task').waitFor();

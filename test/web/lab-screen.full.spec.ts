@@ -198,7 +198,7 @@ describe('the top bar', () => {
       await api.waitFor({ state: 'detached' });
     }
     await openLesson(page, 'Blocks');
-    await waitFor('the first chapter opens', () => page.url().endsWith('?learn=1'));
+    await waitFor('the first chapter opens', () => page.url().endsWith('?learn=blocks'));
     await page.locator('.learn').waitFor();
   });
 });

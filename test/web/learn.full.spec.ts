@@ -1,5 +1,6 @@
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { LESSONS, minutesOf } from '../../src/playground/learn/lessons.js';
 import { ClusterProcess } from '../support/cluster-process.js';
 import { freePort } from '../support/free-port.js';
 import { settleAfterEach } from '../support/settle-after-each.js';
@@ -61,7 +62,10 @@ describe('the chapters of the guided mode', () => {
     await page.getByRole('link', { name: 'Close' }).click();
     await page.getByRole('heading', { name: 'Lab' }).waitFor();
     await page.getByRole('button', { name: 'Lessons' }).click();
-    await page.getByRole('link', { name: '1. Blocks 45 min 1 of 10 chapters' }).waitFor();
+    const blocks = LESSONS[0]!;
+    await page
+      .getByRole('link', { name: `1. Blocks ${minutesOf(blocks)} min 1 of ${blocks.chapters.length} chapters` })
+      .waitFor();
     await cluster.lessonHasLeft();
     expect((await cluster.lab(2)).mining.hashRate).toBe(0);
     await page.context().close();
@@ -81,7 +85,7 @@ describe('the chapters of the guided mode', () => {
     await page.getByRole('button', { name: 'Give up' }).click();
     await page.locator('.learn .over').waitFor();
     const bitcoin = page.getByText('Bitcoin drops the one on the losing branch');
-    expect(await bitcoin.getByRole('link').getAttribute('href')).toBe('./?learn=11');
+    expect(await bitcoin.getByRole('link').getAttribute('href')).toBe('./?learn=money');
     await page.context().close();
   });
 

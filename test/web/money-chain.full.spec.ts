@@ -1,5 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { chapterAt, LESSONS, minutesOf } from '../../src/playground/learn/lessons.js';
 import { MinichainClient } from '../../src/client/minichain-client.js';
 import { LESSON_HEADER } from '../../src/common/lesson-headers.js';
 import { settleAfterEach } from '../support/settle-after-each.js';
@@ -31,7 +32,9 @@ describe('the lesson about money in a cluster', () => {
     await link(page, 'Money').click();
     await page.getByText('They return to your chain when you leave the lesson.').waitFor();
     await begins(page, 1);
-    expect(await page.locator('.learn nav li').allInnerTexts()).toEqual(['1', '2', '3', '4']);
+    expect(await page.locator('.learn nav li').allInnerTexts()).toEqual(
+      chapterAt('money').lesson.chapters.map((_, i) => String(i + 1)),
+    );
     const rules = { rewardCents: 5_000, halvingInterval: 10, maturity: 3 };
     expect(await cluster.get(3, '/network')).toMatchObject({ coins: rules });
     expect(await page.locator('.chain-notice').count()).toBe(0);
@@ -40,7 +43,7 @@ describe('the lesson about money in a cluster', () => {
 
     await link(page, /^Chapter 2:/).click();
     await begins(page, 2);
-    expect(new URL(page.url()).search).toBe('?learn=12');
+    expect(new URL(page.url()).search).toBe('?learn=money/paying');
     expect(await status()).toMatchObject({ network: first.network, tip });
 
     await cluster.mine(1, 60);
@@ -149,7 +152,7 @@ describe('the lesson about money in a cluster', () => {
   });
 
   it('stops when a second tab changes the chain, and begins again on a chain of its own', async () => {
-    const page = await changeChainUnder(browser, chain, 12);
+    const page = await changeChainUnder(browser, chain, 'money/paying');
     await page.getByRole('button', { name: 'Begin this chapter again' }).click();
     await begins(page, 2);
     expect((await chain.status()).network).not.toBe(chain.own.network);
@@ -162,13 +165,12 @@ describe('the lesson about money in a cluster', () => {
 
   it('has its part in the lesson sheet, with a question for each chapter', async () => {
     const page = await open(chain.cluster.url(1), { path: '?sheet' });
-    await page.getByText('25 minutes, after chapter 8.').waitFor();
+    await page.getByText(`${minutesOf(chapterAt('money').lesson)} minutes, after chapter 8.`).waitFor();
     const rows = await page.locator('h2:has-text("Money") ~ section').allInnerTexts();
-    // The chapters of "Rules", "Network" and "Wallets" follow.
-    expect(rows).toEqual(
-      [1, 2, 3, 4, 1, 2, 3, 1, 2, 3, 4, 1, 2, 3, 4, 5].map((n): unknown =>
-        expect.stringMatching(String.raw`${n}\. [A-Z][^?]+\?\s+\w`),
-      ),
+    // The later lessons' chapters follow.
+    const numbers = LESSONS.slice(1).flatMap(({ chapters }) =>
+      chapters.flatMap(({ minutes }, i) => (minutes ? i + 1 : [])),
     );
+    expect(rows).toEqual(numbers.map((n): unknown => expect.stringMatching(String.raw`${n}\. [A-Z][^?]+\?\s+\w`)));
   });
 });

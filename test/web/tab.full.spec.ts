@@ -65,7 +65,7 @@ it('minichain.html runs on a static host under a sub-path, and saves a proof tha
 
   await openLesson(page, 'Blocks');
   await page.getByRole('heading', { name: '1 A block' }).waitFor();
-  expect(page.url().replace(/#.*/, '')).toBe(`${file}?learn=1`);
+  expect(page.url().replace(/#.*/, '')).toBe(`${file}?learn=blocks`);
   expect(requested).toEqual([path]);
   expect(tab.takeFaults()).toEqual([]);
 });

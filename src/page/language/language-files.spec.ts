@@ -2,6 +2,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { afterEach, expect, it } from 'vitest';
 import { IS_LONG } from '../../../test/support/scale.js';
 import { addTexts, t } from '../../common/text/texts.js';
+import { LESSONS } from '../../playground/learn/lessons.js';
 import { CODES, faultOf, textsOf } from './language-files.js';
 import { readLanguage } from './language-folder.js';
 
@@ -27,6 +28,7 @@ it('every text is used in the source code', () => {
     .map((path) => readFileSync(path, 'utf8'))
     .join();
   const built = [...source.matchAll(/`([a-z]+\.[\w.-]*)\$\{/g)].map(([, start]) => start!);
+  built.push(...LESSONS.map(({ texts, sheetTexts = texts }) => `${sheetTexts}.sheet.`));
   const quoted = new Set([...source.matchAll(/(?<=(['"]))[\w.-]+(?=\1)/g)].map(([name]) => name));
   const isUsed = (name: string): boolean => quoted.has(name) || built.some((start) => name.startsWith(start));
   expect(Object.keys(english).filter((name) => name !== 'about' && !isUsed(name))).toEqual([]);

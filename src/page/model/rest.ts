@@ -11,7 +11,7 @@ import { noteWrite } from './double-click.js';
 import { t } from './format.js';
 import { fetchFor, hasRespondedSince, meantGenesis } from './meant-chain.js';
 import { canReload } from './reload.js';
-import { chapterNumber } from './route.js';
+import { chapterAddress } from './route.js';
 import { readTokens, writeTokens } from './tokens.js';
 
 export { MinichainError };
@@ -118,7 +118,7 @@ export async function read<T>(node: string, attempt: (http: Http) => Promise<T>)
 
 /** A panel reads again by itself, but a chapter's step would end with its first failed read. */
 async function repeatedInLesson<T>(ask: () => Promise<T>): Promise<T> {
-  for (let left = chapterNumber.peek() === undefined ? 0 : LESSON_RETRIES; ; left--) {
+  for (let left = chapterAddress.peek() === undefined ? 0 : LESSON_RETRIES; ; left--) {
     try {
       return await ask();
     } catch (error) {

@@ -11,21 +11,14 @@ export type Route =
 
 const DETAIL_ROUTES = ['block', 'past', 'entry', 'proof', 'search'] as const;
 
-/** Chapters are numbered through all lessons: ten in the first, four in "Money", three in "Rules", four in "Network". */
-export const FIRST_MONEY_CHAPTER = 11;
-export const FIRST_RULES_CHAPTER = 15;
-export const FIRST_NETWORK_CHAPTER = 18;
-export const FIRST_WALLETS_CHAPTER = 22;
-export const LAST_CHAPTER = 26;
-
 const ownRoute = signal<Route>({ name: 'overview' });
 export const route: ReadonlySignal<Route> = ownRoute;
 const ownIsPresenting = signal(false);
 /** Whether the page is in projector mode, which uses large type and shows only what a class of students needs. */
 export const isPresenting: ReadonlySignal<boolean> = ownIsPresenting;
-const ownChapterNumber = signal<number | undefined>(undefined);
-/** Number of the open chapter, starting at 1. */
-export const chapterNumber: ReadonlySignal<number | undefined> = ownChapterNumber;
+const ownChapterAddress = signal<string | undefined>(undefined);
+/** The value of `?learn`, such as `wallets/keys`. It may be empty, and is undefined while no chapter is open. */
+export const chapterAddress: ReadonlySignal<string | undefined> = ownChapterAddress;
 
 /** Reads the page's address, now and whenever it changes. */
 export function watchLocation(): void {
@@ -46,12 +39,12 @@ export function presentHref(isOn: boolean): string {
 }
 
 /** Opens a chapter; undefined closes it. */
-export function learn(number: number | undefined): void {
-  goToSettings(learnHref(number));
+export function learn(address: string | undefined): void {
+  goToSettings(learnHref(address));
 }
 
-export function learnHref(number: number | undefined): string {
-  return hrefWith('learn', number === undefined ? undefined : String(number));
+export function learnHref(address: string | undefined): string {
+  return hrefWith('learn', address);
 }
 
 export const sheetHref = (): string => hrefWith('sheet', '');
@@ -61,7 +54,9 @@ function hrefWith(name: string, value: string | undefined): string {
   const query = new URLSearchParams(location.search);
   if (value === undefined) query.delete(name);
   else query.set(name, value);
-  const text = String(query).replaceAll(/=(?=&|$)/g, '');
+  const text = String(query)
+    .replaceAll(/=(?=&|$)/g, '')
+    .replaceAll('%2F', '/');
   const page = IS_SERVED_BY_NODE ? './' : location.href.replace(/[?#].*/, '');
   return text === '' ? page : `${page}?${text}`;
 }
@@ -73,20 +68,11 @@ function goToSettings(href: string): void {
 
 function readSettings(): void {
   ownIsPresenting.value = setting('present') !== undefined;
-  ownChapterNumber.value = numberOf(setting('learn'));
+  ownChapterAddress.value = setting('learn');
 }
 
 function setting(name: string): string | undefined {
   return new URLSearchParams(location.search).get(name) ?? undefined;
-}
-
-/** Parses the chapter number. `?learn` without a value means the first chapter, and a lesson's name its first. */
-function numberOf(text: string | undefined): number | undefined {
-  if (text === 'money') return FIRST_MONEY_CHAPTER;
-  if (text === 'rules') return FIRST_RULES_CHAPTER;
-  if (text === 'network') return FIRST_NETWORK_CHAPTER;
-  if (text === 'wallets') return FIRST_WALLETS_CHAPTER;
-  return text === undefined ? undefined : Math.max(1, Number.parseInt(text, 10) || 1);
 }
 
 export function hrefOf(to: Route): string {

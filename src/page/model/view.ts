@@ -1,7 +1,7 @@
 import { computed } from '@preact/signals';
 import { home } from './node-states.js';
 import { hasClass } from './plug.js';
-import { chapterNumber, isPresenting, route, type Route } from './route.js';
+import { chapterAddress, isPresenting, route, type Route } from './route.js';
 
 const LOG_ROUTES: ReadonlySet<Route['name']> = new Set(['overview', 'search', 'entry', 'proof']);
 
@@ -11,7 +11,7 @@ export const isConnecting = computed(() => home.value?.link === 'connecting');
 /** A network with members opens on its log, unless the page is used for teaching. */
 export const opensOnLog = computed(
   () =>
-    home.value?.status?.final != null && !isPresenting.value && chapterNumber.value === undefined && !hasClass.value,
+    home.value?.status?.final != null && !isPresenting.value && chapterAddress.value === undefined && !hasClass.value,
 );
 
 export const showsLog = computed(() => opensOnLog.value && LOG_ROUTES.has(route.value.name));

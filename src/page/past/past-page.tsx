@@ -5,7 +5,7 @@ import { t } from '../model/format.js';
 import { home, homeUrl, nodeTips } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { reasonOf } from '../model/rest.js';
-import { chapterNumber, hrefOf } from '../model/route.js';
+import { chapterAddress, hrefOf } from '../model/route.js';
 import { Panel } from '../ui/panel.jsx';
 import { useAnswer } from '../ui/use-answer.js';
 import { openBranch, type Branch } from './branch.js';
@@ -106,7 +106,7 @@ function Actions({ branch, SendBlock }: WorkshopProps): JSX.Element {
   const [valid, length, search] = [branch.validCount.value, branch.blocks.value.length, branch.search.value];
   const lacksWork = branch.codes.value[valid] === 'high-hash';
   // An open chapter decides when the network changes.
-  const mayRace = branch.isValid.value && branch.obstacle.value === undefined && chapterNumber.value === undefined;
+  const mayRace = branch.isValid.value && branch.obstacle.value === undefined && chapterAddress.value === undefined;
   const mayPublish = mayRace && (length > originals.length || branch.isAhead.value);
 
   const button = (label: string, mine: () => Promise<unknown>): JSX.Element => {

@@ -1,7 +1,7 @@
 import { computed, effect, signal } from '@preact/signals';
 import { home } from '../model/network.js';
 import { guests } from '../model/plug.js';
-import { chapterNumber } from '../model/route.js';
+import { chapterAddress } from '../model/route.js';
 import { framedColumns, isTooTallForCards, isTooWideForCards, setOwnForm } from './camera.js';
 import { Tempo } from './tempo.js';
 
@@ -13,7 +13,7 @@ const CALM_COLUMNS = 2;
 const tipHash = computed(() => home.value?.tip?.hash);
 
 /** In a race, the class wants to see many blocks and their miners. */
-const isRace = computed(() => chapterNumber.value === undefined && (guests.value?.size ?? 0) > 0);
+const isRace = computed(() => chapterAddress.value === undefined && (guests.value?.size ?? 0) > 0);
 
 /**
  * Chooses cards, unless the chain is fast, a class is racing, or a fork is too large for them.

@@ -11,7 +11,7 @@ import { describeReorg, featuredReorg, type ReorgRecord } from '../model/reorgs.
 import { closeReplay, openReplay, replay, stepTo } from '../model/replay.js';
 import { followed, type Stage } from '../model/follow.js';
 import { excerpt } from '../model/printable.js';
-import { chapterNumber, hrefOf } from '../model/route.js';
+import { chapterAddress, hrefOf } from '../model/route.js';
 import { spreadOf } from '../model/spread.js';
 import { NodeBadge, NodeName } from './node-badge.jsx';
 
@@ -32,7 +32,7 @@ export function leadNewsWith(News: FunctionComponent): void {
 /** The line between the headline and the tree, which describes the latest event. */
 export function NewsLine(): JSX.Element {
   // A chapter and a replay tell their own story.
-  const Lead = chapterNumber.value === undefined && replay.value?.isPlaying !== false ? lead.value : undefined;
+  const Lead = chapterAddress.value === undefined && replay.value?.isPlaying !== false ? lead.value : undefined;
   return (
     <div class="news">
       {Lead && <Lead />}

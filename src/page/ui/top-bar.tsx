@@ -6,7 +6,7 @@ import { t } from '../model/format.js';
 import { home, homeUrl } from '../model/network.js';
 import { excerpt } from '../model/printable.js';
 import { canReload } from '../model/reload.js';
-import { chapterNumber, hrefOf, isPresenting, learn, learnHref, present, presentHref, route } from '../model/route.js';
+import { chapterAddress, hrefOf, isPresenting, learn, learnHref, present, presentHref, route } from '../model/route.js';
 import { isConnecting, opensOnLog, showsLog } from '../model/view.js';
 import { Menu } from './menu.jsx';
 import { SearchForm } from './search-form.jsx';
@@ -72,11 +72,11 @@ export function TopBar({ Offers }: { readonly Offers: () => JSX.Element }): JSX.
           </a>
         ) : (
           // Until the node responds, the network may turn out to have members.
-          chapterNumber.value === undefined && !isConnecting.value && <Offers />
+          chapterAddress.value === undefined && !isConnecting.value && <Offers />
         )}
         <Menu name={t('top.more')} label={<span>{t('top.more')}</span>}>
           {isForMembers ? (
-            <a href={learnHref(1)} onClick={withinPage(() => learn(1))}>
+            <a href={learnHref('')} onClick={withinPage(() => learn(''))}>
               {t('top.lesson')}
             </a>
           ) : (

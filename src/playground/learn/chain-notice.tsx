@@ -1,27 +1,15 @@
 import { render, type JSX } from 'preact';
 import { loadTexts } from '../../page/language/language.jsx';
 import { t } from '../../page/model/format.js';
-import {
-  chapterNumber,
-  FIRST_MONEY_CHAPTER,
-  FIRST_NETWORK_CHAPTER,
-  FIRST_WALLETS_CHAPTER,
-} from '../../page/model/route.js';
+import { chapterAddress } from '../../page/model/route.js';
 import { Action } from '../lab/page/action.jsx';
 import { toChain } from '../lab/page/calls.js';
 import { currentChain, lab } from '../lab/page/lab.js';
 import { ChapterLink } from './chapter-link.jsx';
-import { isPreparingCoins } from './offers.jsx';
+import { isPreparingCoins } from './lazy-sandbox.jsx';
 import { purposeOf } from './own-chains.js';
 import { leaveChain, returnError, returningTo } from './switch-chain.js';
 import './chain-notice.css';
-
-const FIRST_CHAPTERS = {
-  blocks: 1,
-  money: FIRST_MONEY_CHAPTER,
-  network: FIRST_NETWORK_CHAPTER,
-  wallets: FIRST_WALLETS_CHAPTER,
-};
 
 const place = document.createElement('div');
 
@@ -43,7 +31,7 @@ function ChainNotice(): JSX.Element | null {
     );
   }
   const lesson = currentChain.value?.lesson;
-  if (chapterNumber.value !== undefined) return null;
+  if (chapterAddress.value !== undefined) return null;
   if (lesson === undefined) return <LastChain />;
   const purpose = purposeOf(currentChain.value);
   // The sandbox has its way back in the top bar.
@@ -54,7 +42,7 @@ function ChainNotice(): JSX.Element | null {
       <button type="button" class="primary" onClick={() => void leaveChain()}>
         {t('money.lesson.back')}
       </button>
-      <ChapterLink to={FIRST_CHAPTERS[purpose]}>{t('money.lesson.open')}</ChapterLink>
+      <ChapterLink to={purpose}>{t('money.lesson.open')}</ChapterLink>
       {purpose === 'network' && <p class="map-ideas">{t('net.freePlay.ideas')}</p>}
       {returnError.value !== '' && <p class="error">{returnError.value}</p>}
     </div>

@@ -1,16 +1,10 @@
 import type { JSX } from 'preact';
 import { t } from '../../page/model/format.js';
-import {
-  FIRST_MONEY_CHAPTER,
-  FIRST_NETWORK_CHAPTER,
-  FIRST_RULES_CHAPTER,
-  learn,
-  learnHref,
-} from '../../page/model/route.js';
+import { learn, learnHref } from '../../page/model/route.js';
 
 interface ChapterLinkProps extends Omit<JSX.IntrinsicElements['a'], 'href' | 'onClick' | 'role'> {
-  /** The chapter's number in the address. Undefined closes the lesson. */
-  readonly to: number | undefined;
+  /** A chapter's address, or a lesson's name. Undefined closes the lesson. */
+  readonly to: string | undefined;
 }
 
 /** Opens a chapter in this page. A click with a modifier key is left to the browser, which opens a new tab. */
@@ -24,13 +18,13 @@ export function ChapterLink({ to, ...attributes }: ChapterLinkProps): JSX.Elemen
 }
 
 export function MoneyLink(): JSX.Element {
-  return <ChapterLink to={FIRST_MONEY_CHAPTER}>{t('learn.toMoney.name')}</ChapterLink>;
+  return <ChapterLink to="money">{t('learn.toMoney.name')}</ChapterLink>;
 }
 
 export function RulesLink(): JSX.Element {
-  return <ChapterLink to={FIRST_RULES_CHAPTER}>{t('top.rules')}</ChapterLink>;
+  return <ChapterLink to="rules">{t('top.rules')}</ChapterLink>;
 }
 
 export function NetworkLink(): JSX.Element {
-  return <ChapterLink to={FIRST_NETWORK_CHAPTER}>{t('top.net')}</ChapterLink>;
+  return <ChapterLink to="network">{t('top.net')}</ChapterLink>;
 }

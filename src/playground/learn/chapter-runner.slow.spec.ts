@@ -10,7 +10,7 @@ import { change, home, homeUrl, setServingUrl } from '../../page/model/node-stat
 import { openReplay, replay } from '../../page/model/replay.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { isFollowing, pan } from '../../page/tree/camera.js';
-import type { Chapter, Course, Step } from './chapter.js';
+import type { Chapter, LoadedLesson, Step } from './chapter.js';
 import { begin, end, guess, chapterState, press } from './chapter-runner.js';
 import { waitUntil, watchedStep } from './watched-step.js';
 import { branchOf, liveNode, liveNodes, mineAt } from './world.js';
@@ -34,7 +34,7 @@ beforeAll(async () => {
 });
 beforeEach(async () => change(homeUrl(), { nodeId: 'rest', link: 'live', status: (await app.get('/status')).json }));
 afterEach(() => {
-  end(courseOf());
+  end(lessonOf());
   vi.useRealTimers();
 });
 afterAll(() => app.close());
@@ -49,8 +49,13 @@ function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}): Chapter
   };
 }
 
-function courseOf(...chapters: Chapter[]): Course {
-  return { firstNumber: 1, chapters, others: [], further: () => h('li', {}) };
+function lessonOf(...chapters: Chapter[]): LoadedLesson {
+  return {
+    name: 'test',
+    chapters: chapters.map((chapter) => ({ ...chapter, name: 'one' })),
+    others: [],
+    further: () => h('li', {}),
+  };
 }
 
 function step(more: Partial<Step> = {}): Step {
@@ -69,12 +74,12 @@ async function reach(phase: string, at = 0): Promise<void> {
 }
 
 async function open(...steps: Step[]): Promise<void> {
-  begin(courseOf(chapterOf(steps)), 1);
+  begin(lessonOf(chapterOf(steps)), 1);
   await reach('ready');
 }
 
 it('a chapter stops when the nodes run another chain', async () => {
-  begin(courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), 1);
+  begin(lessonOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), 1);
   await reach('ready');
   change(homeUrl(), { status: { ...home.value!.status!, genesis: 'f'.repeat(64) } });
   expect(chapterState.value).toMatchObject({ phase: 'stopped', play: { steps: [] } });
@@ -83,11 +88,11 @@ it('a chapter stops when the nodes run another chain', async () => {
 
 it('closing a stopped lesson leaves the nodes on the chain that somebody else chose', async () => {
   const chain = { isInUse: () => true, enter: async () => undefined, leave: vi.fn<() => Promise<void>>() };
-  const course = { ...courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), chain };
-  begin(course, 1);
+  const lesson = { ...lessonOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), chain };
+  begin(lesson, 1);
   await reach('ready');
   change(homeUrl(), { status: { ...home.value!.status!, genesis: 'f'.repeat(64) } });
-  end(course);
+  end(lesson);
   // A chapter begins only after the previous lesson has been tidied up.
   await open(step());
   expect(chain.leave).not.toHaveBeenCalled();
@@ -117,7 +122,7 @@ describe('a step', () => {
 
   it('without a button waits for the network', async () => {
     const block = await mining(1);
-    begin(courseOf(chapterOf([{ text: () => 'Watch.', hasHappened: () => block.hasHappened() }])), 1);
+    begin(lessonOf(chapterOf([{ text: () => 'Watch.', hasHappened: () => block.hasHappened() }])), 1);
     await reach('waiting');
     await app.post('/mine');
     await reach('over');
@@ -130,9 +135,9 @@ describe('a step', () => {
       finished();
     });
     const block = watchedStep({ text: () => 'Watch.' }, () => mineAt(liveNode()));
-    begin(courseOf(chapterOf([block, endless])), 1);
+    begin(lessonOf(chapterOf([block, endless])), 1);
     await reach('waiting', 1);
-    end(courseOf());
+    end(lessonOf());
     await waited.promise;
     await app.get('/status');
     expect(finished).not.toHaveBeenCalled();
@@ -187,7 +192,7 @@ describe('a step', () => {
     const editor: Route = { name: 'past', id: '1/a' };
     let place: Route | undefined;
     const steps = [step({ hasHappened: () => place !== undefined }), step()];
-    begin(courseOf(chapterOf([], { play: () => ({ steps, explain: () => [], place: () => place }) })), 1);
+    begin(lessonOf(chapterOf([], { play: () => ({ steps, explain: () => [], place: () => place }) })), 1);
     await reach('ready');
     vi.mocked(goTo).mockClear();
     pan(100, 0);
@@ -230,7 +235,7 @@ describe('a chapter', () => {
     await open(step({ hasHappened: () => false }));
     const pressed = press();
     await reach('waiting');
-    end(courseOf());
+    end(lessonOf());
     await pressed;
     expect(chapterState.value).toBeUndefined();
   });
@@ -239,7 +244,7 @@ describe('a chapter', () => {
     ['needs the lab says that it is off', {}, 'no-lab'],
     ['can do without the lab starts', { isLabOptional: true }, 'ready'],
   ] as const)('that %s', async (_, more, phase) => {
-    begin(courseOf(chapterOf([step()], { mining: 'off', ...more })), 1);
+    begin(lessonOf(chapterOf([step()], { mining: 'off', ...more })), 1);
     await expect.poll(() => chapterState.value?.phase).toBe(phase);
   });
 
@@ -251,9 +256,9 @@ describe('a chapter', () => {
       enter: async () => void order.push('entered'),
       leave: () => leaving.promise.then(() => void order.push('left')),
     };
-    const course = { ...courseOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), chain };
-    end(course);
-    begin(course, 1);
+    const lesson = { ...lessonOf(chapterOf([step()], { mining: 'off', isLabOptional: true })), chain };
+    end(lesson);
+    begin(lesson, 1);
     await app.post('/mine');
     expect(chapterState.value?.phase).toBe('setting-up');
     leaving.resolve();

@@ -23,7 +23,7 @@ import { closeReplay, replay } from '../../page/model/replay.js';
 import { request, reasonOf } from '../../page/model/rest.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
-import type { Chapter, Course, Play } from './chapter.js';
+import type { Chapter, ListedChapter, LoadedLesson, Play } from './chapter.js';
 import { addedNodes, changedSettings, haltedNodes, otherLesson, outsideNodes, sandboxChain } from './losses.js';
 import { canChangeChain, isOfLesson } from './own-chains.js';
 import { releaseLab, takeLab, tolerateChanges, upset } from './ownership.js';
@@ -37,10 +37,10 @@ import { until, type Condition } from './until.js';
 const LATE_MS = 30_000;
 
 export interface ChapterState {
-  readonly course: Course;
-  /** The chapter's number as the reader sees it, from 1 in each course. */
+  readonly lesson: LoadedLesson;
+  /** The chapter's number as the reader sees it, from 1 in each lesson. */
   readonly number: number;
-  readonly chapter: Chapter;
+  readonly chapter: ListedChapter & Chapter;
   readonly play: Play;
   /** Sentences that describe the faults that had to be removed before the chapter began. */
   readonly setUp: readonly string[];
@@ -89,14 +89,14 @@ let permission: 'unasked' | 'withheld' | 'granted' = 'unasked';
 /** Changes of the chain and the tidying up take turns, because a restart of the nodes cannot be cancelled. */
 const turns = taskQueue();
 
-export function begin(course: Course, number: number): void {
+export function begin(lesson: LoadedLesson, number: number): void {
   running.abort();
   running = new AbortController();
   setLessonOpen(true);
   tolerateChanges();
-  const chapter = course.chapters[number - 1]!;
+  const chapter = lesson.chapters[number - 1]!;
   ownState.value = {
-    course,
+    lesson,
     number,
     chapter,
     play: NOTHING,
@@ -116,7 +116,7 @@ export function begin(course: Course, number: number): void {
 }
 
 /** Ends the lesson, and undoes what it has changed. */
-export function end({ chain }: Course): void {
+export function end({ chain }: LoadedLesson): void {
   running.abort();
   const isAllowed = permission === 'granted' || (permission === 'unasked' && changedSettings().length === 0);
   const mayLeave = isAllowed && otherLease.peek() === undefined;
@@ -197,7 +197,7 @@ export async function press(): Promise<void> {
   await watch(ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
 }
 
-async function prepare({ course, number, chapter }: ChapterState, ended: AbortSignal): Promise<void> {
+async function prepare({ lesson, number, chapter }: ChapterState, ended: AbortSignal): Promise<void> {
   const { mining } = chapter;
   try {
     await turns.drained();
@@ -208,18 +208,18 @@ async function prepare({ course, number, chapter }: ChapterState, ended: AbortSi
     if (finalBlock.peek() !== undefined) return;
     const hasLab = mining !== undefined && (await findLab(ended));
     if (ended.aborted) return;
-    if (hasLab && (await needsLabService(course, chapter))) return await beginAfter(START_LAB, course, number, ended);
-    if (hasLab) await askFirst(course, chapter, ended);
+    if (hasLab && (await needsLabService(lesson, chapter))) return await beginAfter(START_LAB, lesson, number, ended);
+    if (hasLab) await askFirst(lesson, chapter, ended);
     if (ended.aborted) return;
     unpinChain();
     if (hasLab) await takeLab({ isStrict: false });
     if (ended.aborted) return;
-    const advice = await enterChain(course, chapter, hasLab, ended);
+    const advice = await enterChain(lesson, chapter, hasLab, ended);
     if (ended.aborted) return;
     if (advice !== undefined) {
       change({ phase: 'other-network', advice });
       await untilRestarted(ended);
-      if (!ended.aborted) begin(course, number);
+      if (!ended.aborted) begin(lesson, number);
       return;
     }
     if (!hasLab && needsLab(chapter)) return change({ phase: 'no-lab' });
@@ -229,7 +229,7 @@ async function prepare({ course, number, chapter }: ChapterState, ended: AbortSi
       if (ended.aborted) return;
       pin(ended);
       const notes = await setUp(mining, ended);
-      const stays = course.chain?.isOptional && !isOfLesson(lastKnownChain.peek()) ? [t('learn.blocksStay')] : [];
+      const stays = lesson.chain?.isOptional && !isOfLesson(lastKnownChain.peek()) ? [t('learn.blocksStay')] : [];
       if (!ended.aborted) change({ setUp: [...stays, ...notes], isLate: false });
     }
     if (ended.aborted) return;
@@ -240,43 +240,43 @@ async function prepare({ course, number, chapter }: ChapterState, ended: AbortSi
     await enter(0, ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
   } catch (error) {
     const command = commandFor(error);
-    if (command !== undefined) await beginAfter(command, course, number, ended);
+    if (command !== undefined) await beginAfter(command, lesson, number, ended);
     else if (!ended.aborted) change({ isLate: true, error: reasonOf(error) });
   }
 }
 
 /** Reports whether Compose's service `lab` is down, and the chapter needs it for its chain or to bring back nodes. */
-async function needsLabService(course: Course, chapter: Chapter): Promise<boolean> {
+async function needsLabService(lesson: LoadedLesson, chapter: Chapter): Promise<boolean> {
   await readLab();
   const lacksNodes = labNodes.peek().some(({ state }) => state !== 'running');
-  return lab.peek()?.isLabDown === true && (needsChain(course, chapter) || lacksNodes);
+  return lab.peek()?.isLabDown === true && (needsChain(lesson, chapter) || lacksNodes);
 }
 
-function needsChain({ chain }: Course, { needsNewChain }: Chapter): boolean {
+function needsChain({ chain }: LoadedLesson, { needsNewChain }: Chapter): boolean {
   return needsNewChain === true || (chain !== undefined && chain.isOptional !== true);
 }
 
 /** Shows a command that starts the lab or a node's container, and begins the chapter again when it has had its effect. */
-async function beginAfter(command: string, course: Course, number: number, ended: AbortSignal): Promise<void> {
+async function beginAfter(command: string, lesson: LoadedLesson, number: number, ended: AbortSignal): Promise<void> {
   if (ended.aborted) return;
   const before = haltedCount.peek();
   change({ phase: 'needs-command', advice: command, isLate: false });
   await until(() => haltedCount.peek() < before || haltedCount.peek() === 0, ended, Infinity);
-  if (!ended.aborted) begin(course, number);
+  if (!ended.aborted) begin(lesson, number);
 }
 
 /**
  * Waits for the reader's consent if the chapter would end something of theirs.
  * @throws Error if the chapter needs another chain during a class.
  */
-async function askFirst(course: Course, chapter: Chapter, ended: AbortSignal): Promise<void> {
+async function askFirst(lesson: LoadedLesson, chapter: Chapter, ended: AbortSignal): Promise<void> {
   await readLab();
   if (ended.aborted) return;
   // The cluster would refuse too, but only after the set-up has changed how the class mines.
-  if (lab.peek()?.cluster != null && !canChangeChain() && needsChain(course, chapter))
+  if (lab.peek()?.cluster != null && !canChangeChain() && needsChain(lesson, chapter))
     throw new Error(t('lab.classRunning'));
-  const hasOwnChain = course.chain !== undefined && canChangeChain();
-  const willSwitch = hasOwnChain && !(await course.chain.isInUse());
+  const hasOwnChain = lesson.chain !== undefined && canChangeChain();
+  const willSwitch = hasOwnChain && !(await lesson.chain.isInUse());
   // Another tab may have taken the nodes back to the reader's chain, and begun an experiment there.
   if (permission === 'unasked' || (hasOwnChain && !isOfLesson(currentChain.peek()))) permission = 'withheld';
   await agreeTo(
@@ -311,7 +311,7 @@ function needsLab({ mining, isLabOptional }: Chapter): boolean {
 
 /** @returns advice if the reader has to start another network. */
 async function enterChain(
-  { chain }: Course,
+  { chain }: LoadedLesson,
   chapter: Chapter,
   hasLab: boolean,
   ended: AbortSignal,

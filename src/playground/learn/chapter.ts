@@ -79,9 +79,9 @@ export interface Chapter {
   play(): Play;
 }
 
-/** The chain that a course needs for its chapters with `mining`. */
+/** The chain that a lesson needs for its chapters with `mining`. */
 export interface LessonChain {
-  /** Whether the course uses the reader's chain where the nodes cannot change theirs. */
+  /** Whether the lesson uses the reader's chain where the nodes cannot change theirs. */
   readonly isOptional?: true;
   /** Reports whether the cluster is on such a chain, and `enter` can keep it. */
   isInUse(): boolean | Promise<boolean>;
@@ -98,19 +98,32 @@ export interface LessonChain {
 }
 
 /** The chapters of one lesson, and what surrounds them. */
-export interface Course {
+export interface LessonContent {
   /** Shown before the chapter numbers. */
   title?(): string;
-  /** The number of the first chapter in the page's address. The reader sees numbers from 1. */
-  readonly firstNumber: number;
-  readonly chapters: readonly Chapter[];
-  /** The links to other lessons. */
-  readonly others: readonly { label(): string; readonly number: number }[];
+  /** By their names in lessons.ts, which gives their order. */
+  readonly chapters: Readonly<Record<string, Chapter>>;
   readonly chain?: LessonChain;
   /** Returns what the stage shows while the chapter has no `subject` of its own. */
   subject?(): JSX.Element;
   /** Returns the list items that say where to go after the last chapter. */
   further(): JSX.Element;
-  /** The button that leads on from the last chapter. */
+  /** The button that leads on from the last chapter, if not to the next lesson. */
   readonly ending?: { readonly label: () => string; readonly act: () => void };
+}
+
+/** A chapter's row in lessons.ts. */
+export interface ListedChapter {
+  readonly name: string;
+  /** A chapter without minutes is an extra, which the sheet leaves out. */
+  readonly minutes?: number;
+  /** The chapter's address in minichain 2.1. It never changes, and a newer chapter has none. */
+  readonly alias?: number;
+}
+
+/** A lesson's row in lessons.ts, joined with its content. */
+export interface LoadedLesson extends Omit<LessonContent, 'chapters'> {
+  readonly name: string;
+  readonly others: readonly string[];
+  readonly chapters: readonly (ListedChapter & Chapter)[];
 }

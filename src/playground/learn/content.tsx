@@ -1,15 +1,21 @@
 import { rich, t } from '../../page/model/format.js';
-import { FIRST_MONEY_CHAPTER } from '../../page/model/route.js';
 import { BLOCKS_CHAIN } from './blocks-chain.js';
 import { ChapterLink, MoneyLink, NetworkLink, RulesLink } from './chapter-link.jsx';
-import type { Course } from './chapter.js';
-import { CHAPTERS } from './chapters.js';
+import type { LessonContent } from './chapter.js';
+import { block } from './chapters/block.jsx';
+import { cheating } from './chapters/cheating.jsx';
+import { cut } from './chapters/cut.js';
+import { fork } from './chapters/fork.js';
+import { news } from './chapters/news.jsx';
+import { pace } from './chapters/pace.jsx';
+import { past } from './chapters/past.js';
+import { proof } from './chapters/proof.jsx';
+import { winner } from './chapters/winner.js';
+import { work } from './chapters/work.jsx';
 
-export const FIRST_COURSE: Course = {
-  firstNumber: 1,
-  chapters: CHAPTERS,
+export const CONTENT: LessonContent = {
+  chapters: { block, work, past, news, fork, winner, cut, cheating, proof, pace },
   chain: BLOCKS_CHAIN,
-  others: [{ label: () => t('learn.toMoney'), number: FIRST_MONEY_CHAPTER }],
   further: () => (
     <>
       <li>{rich('learn.further.money', { link: <MoneyLink /> })}</li>

@@ -8,12 +8,12 @@ const PLACES = [0, 4, 3, 5, 2, 1];
 
 /**
  * Returns the indices of a step's answers in the order in which they are shown.
- * @param address the chapter's number in the page's address.
+ * @param seed differs between successive chapters.
  */
-export function answerOrder(address: number, steps: readonly Step[], at: number): number[] {
+export function answerOrder(seed: number, steps: readonly Step[], at: number): number[] {
   const { answers, right } = steps[at]!.guess!;
   const earlier = steps.slice(0, at).filter(({ guess }) => guess !== undefined).length;
-  const place = PLACES[(address + earlier) % PLACES.length]! % answers.length;
+  const place = PLACES[(seed + earlier) % PLACES.length]! % answers.length;
   const written = [...answers.keys()];
   // Numbers stay sorted, in one direction or the other.
   if (answers.every((answer) => /\d/.test(answer))) return place === right ? written : written.toReversed();

@@ -4,7 +4,7 @@ import { t } from '../../page/model/format.js';
 import { finalBlock, home } from '../../page/model/network.js';
 import { hasClass } from '../../page/model/plug.js';
 import { replay } from '../../page/model/replay.js';
-import { chapterNumber, isPresenting, route } from '../../page/model/route.js';
+import { chapterAddress, isPresenting, route } from '../../page/model/route.js';
 import { isFollowing, zoom } from '../../page/tree/camera.js';
 import { tree } from '../../page/tree/scene.js';
 import { ENTRY_FIELD, focusEntry } from '../../page/ui/composer.jsx';
@@ -14,7 +14,7 @@ import { ChapterLink } from './chapter-link.jsx';
 const isFirstScreen = computed(
   () =>
     route.value.name === 'overview' &&
-    chapterNumber.value === undefined &&
+    chapterAddress.value === undefined &&
     replay.value === undefined &&
     !isPresenting.value &&
     !hasClass.value &&
@@ -35,7 +35,7 @@ export function Invitation(): JSX.Element | null {
         <b>{t('invitation.what')}</b> {t('invitation.how')}
       </p>
       <div class="row">
-        <ChapterLink to={1} class="button start">
+        <ChapterLink to="blocks" class="button start">
           {t('invitation.start')}
         </ChapterLink>
         <a class="button" href={`#${ENTRY_FIELD}`} onClick={withinPage(focusEntry)}>

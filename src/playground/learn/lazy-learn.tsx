@@ -1,7 +1,7 @@
 import { effect } from '@preact/signals';
 import { lazy } from '../../page/ui/lazy.jsx';
 import { currentChain, lab } from '../lab/page/lab.js';
-import { loadSandbox } from './offers.jsx';
+import { loadSandbox } from './lazy-sandbox.jsx';
 import { isSandbox } from './own-chains.js';
 
 /** Loads the notice that offers the way back, once the nodes run on another chain than the reader has chosen. */

@@ -1,5 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import type { FunctionComponent, JSX } from 'preact';
+import type { JSX } from 'preact';
 import { locale } from '../../common/text/texts.js';
 import { Action } from '../lab/page/action.jsx';
 import { Instead } from '../lab/page/instead.jsx';
@@ -7,22 +7,12 @@ import { newChain } from '../lab/page/calls.js';
 import { lab } from '../lab/page/lab.js';
 import { LossQuestion } from '../lab/page/loss-question.jsx';
 import { chainAhead, finalBlock } from '../../page/model/network.js';
-import {
-  FIRST_MONEY_CHAPTER,
-  FIRST_NETWORK_CHAPTER,
-  FIRST_RULES_CHAPTER,
-  FIRST_WALLETS_CHAPTER,
-  hrefOf,
-  learn,
-  route,
-  sheetHref,
-} from '../../page/model/route.js';
+import { hrefOf, learn, route, sheetHref } from '../../page/model/route.js';
 import { rich, t } from '../../page/model/format.js';
 import { chooseForm, ownForm } from '../../page/tree/camera.js';
 import { lazy } from '../../page/ui/lazy.jsx';
 import { ChapterLink } from './chapter-link.jsx';
-import type { Course, Guess, Story } from './chapter.js';
-import { FIRST_COURSE } from './content.jsx';
+import type { Guess, LoadedLesson, Story } from './chapter.js';
 import { answerOrder, markAt, type Mark } from './guesses.js';
 import {
   acceptLosses,
@@ -35,26 +25,28 @@ import {
   showPicture,
   type ChapterState,
 } from './chapter-runner.js';
+import { addressOf, chapterAt, LESSONS, loadLesson, type Lesson } from './lessons.js';
 import { markFinished } from './progress.js';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
 import './learn.css';
 
-function lazyChapters(load: () => Promise<Course>): FunctionComponent<{ readonly address: number }> {
-  return lazy('money', async () => {
-    const course = await load();
-    return function Loaded({ address }: { readonly address: number }) {
-      return <Chapters course={course} address={address} />;
-    };
-  });
-}
+/** Each lesson has its own component, so that opening another lesson ends this one. */
+const PANELS = new Map(
+  LESSONS.map((listed) => [
+    listed,
+    lazy(listed.texts === 'learn' ? 'later' : 'money', async () => {
+      const lesson = await loadLesson(listed);
+      return function Loaded({ number }: { readonly number: number }) {
+        return <Chapters lesson={lesson} number={number} />;
+      };
+    }),
+  ]),
+);
 
-const MoneyChapters = lazyChapters(async () => (await import('./money/content.jsx')).MONEY_COURSE);
-const RulesChapters = lazyChapters(async () => (await import('./rules/content.jsx')).RULES_COURSE);
-const NetworkChapters = lazyChapters(async () => (await import('./network/content.jsx')).NETWORK_COURSE);
-const WalletsChapters = lazyChapters(async () => (await import('./wallets/content.jsx')).WALLETS_COURSE);
+const titleOf = ({ menu }: Lesson): string => t(`top.${menu}`);
 
-export function LearnPanel({ number }: { readonly number: number }): JSX.Element {
+export function LearnPanel({ address }: { readonly address: string }): JSX.Element {
   if (finalBlock.value !== undefined) {
     return (
       <aside class="learn" aria-label={t('learn.name')}>
@@ -63,21 +55,17 @@ export function LearnPanel({ number }: { readonly number: number }): JSX.Element
       </aside>
     );
   }
-  if (number >= FIRST_WALLETS_CHAPTER) return <WalletsChapters address={number} />;
-  if (number >= FIRST_NETWORK_CHAPTER) return <NetworkChapters address={number} />;
-  if (number >= FIRST_RULES_CHAPTER) return <RulesChapters address={number} />;
-  if (number >= FIRST_MONEY_CHAPTER) return <MoneyChapters address={number} />;
-  return <Chapters course={FIRST_COURSE} address={number} />;
+  const { lesson, number } = chapterAt(address);
+  const Panel = PANELS.get(lesson)!;
+  return <Panel number={number} />;
 }
 
-/** @param address the chapter's number in the page's address. */
-function Chapters({ course, address }: { readonly course: Course; readonly address: number }): JSX.Element {
-  const number = Math.min(address - course.firstNumber + 1, course.chapters.length);
+function Chapters({ lesson, number }: { readonly lesson: LoadedLesson; readonly number: number }): JSX.Element {
   // A play keeps the texts that it began with, so a change of language restarts the chapter.
-  useEffect(() => begin(course, number), [course, number, locale()]);
-  useEffect(() => () => end(course), [course]);
+  useEffect(() => begin(lesson, number), [lesson, number, locale()]);
+  useEffect(() => () => end(lesson), [lesson]);
   const now = chapterState.value;
-  const subject = now?.play.subject?.() ?? (now?.phase === 'other-network' ? undefined : course.subject?.());
+  const subject = now?.play.subject?.() ?? (now?.phase === 'other-network' ? undefined : lesson.subject?.());
   const isOver = now?.phase === 'over';
   const explainsTree = isOver && subject === undefined;
   useEffect(() => (explainsTree ? showCards() : undefined), [explainsTree]);
@@ -87,7 +75,7 @@ function Chapters({ course, address }: { readonly course: Course; readonly addre
   return (
     <>
       <aside ref={panel} class="learn" aria-label={t('learn.name')}>
-        <Contents course={course} number={number} />
+        <Contents lesson={lesson} number={number} />
         {now !== undefined && <Played key={now.number} now={now} />}
         {number === 1 && (
           <a class="faint" href={sheetHref()} target="_blank">
@@ -112,15 +100,15 @@ function showCards(): () => void {
   };
 }
 
-function Contents({ course, number }: Pick<ChapterState, 'course' | 'number'>): JSX.Element {
+function Contents({ lesson, number }: Pick<ChapterState, 'lesson' | 'number'>): JSX.Element {
   return (
     <nav aria-label={t('learn.chapters')}>
-      {course.title !== undefined && <b>{course.title()}</b>}
+      {lesson.title !== undefined && <b>{lesson.title()}</b>}
       <ol>
-        {course.chapters.map((chapter, i) => (
+        {lesson.chapters.map((chapter, i) => (
           <li key={i}>
             <ChapterLink
-              to={course.firstNumber + i}
+              to={addressOf(lesson, chapter)}
               aria-current={i + 1 === number ? 'step' : undefined}
               aria-label={t('learn.chapter', { number: i + 1, title: chapter.title() })}
               title={chapter.title()}
@@ -131,9 +119,9 @@ function Contents({ course, number }: Pick<ChapterState, 'course' | 'number'>): 
         ))}
       </ol>
       <span class="leave">
-        {course.others.map((other) => (
-          <ChapterLink key={other.number} to={other.number}>
-            {other.label()}
+        {lesson.others.map((name) => (
+          <ChapterLink key={name} to={name}>
+            {titleOf(chapterAt(name).lesson)}
           </ChapterLink>
         ))}
         <ChapterLink to={undefined}>{t('learn.close')}</ChapterLink>
@@ -143,15 +131,15 @@ function Contents({ course, number }: Pick<ChapterState, 'course' | 'number'>): 
 }
 
 function Played({ now }: { readonly now: ChapterState }): JSX.Element {
-  const { course, chapter, number, phase, at, setUp, play, guesses } = now;
+  const { lesson, chapter, number, phase, at, setUp, play, guesses } = now;
   const mark = markAt(play.steps, guesses, phase === 'over' ? play.steps.length : at);
   const isElsewhere = play.steps.length > 0 && hrefOf(route.value) !== hrefOf(placeOf(play));
   const heading = useRef<HTMLHeadingElement>(null);
   // Focus the heading, so that keyboard users continue from here.
   useEffect(() => heading.current!.focus({ preventScroll: true }), []);
   useEffect(() => {
-    if (phase === 'over') markFinished(course.firstNumber + number - 1);
-  }, [course, number, phase]);
+    if (phase === 'over') markFinished(lesson, chapter);
+  }, [lesson, chapter, phase]);
   return (
     <>
       <h2 ref={heading} tabIndex={-1}>
@@ -182,7 +170,7 @@ function Played({ now }: { readonly now: ChapterState }): JSX.Element {
         <>
           <p>{t('learn.needsChain')}</p>
           <Instead command={undefined} />
-          <button type="button" onClick={() => begin(course, number)}>
+          <button type="button" onClick={() => begin(lesson, number)}>
             {t('learn.restart')}
           </button>
         </>
@@ -202,7 +190,7 @@ function Played({ now }: { readonly now: ChapterState }): JSX.Element {
       {(now.isLate || now.error !== '') && phase !== 'over' && <Restart now={now} />}
       {phase === 'over' && play.more?.()}
       {phase === 'over' && <TrueStory story={chapter.story} />}
-      {phase === 'over' && number === course.chapters.length && <Further course={course} />}
+      {phase === 'over' && number === lesson.chapters.length && <Further lesson={lesson} />}
       {phase === 'over' && <Next now={now} />}
     </>
   );
@@ -222,7 +210,7 @@ function ChainAhead(): JSX.Element {
   );
 }
 
-function Task({ now: { course, number, play, at, phase, guesses } }: { readonly now: ChapterState }): JSX.Element {
+function Task({ now: { chapter, number, play, at, phase, guesses } }: { readonly now: ChapterState }): JSX.Element {
   const step = play.steps[at]!;
   const isOpen = step.guess === undefined || guesses.has(at);
   return (
@@ -233,7 +221,7 @@ function Task({ now: { course, number, play, at, phase, guesses } }: { readonly 
       {step.guess !== undefined && (
         <Question
           guess={step.guess}
-          order={answerOrder(course.firstNumber + number - 1, play.steps, at)}
+          order={answerOrder(chapter.alias ?? number, play.steps, at)}
           chosen={guesses.get(at)}
           isOver={phase !== 'ready'}
         />
@@ -317,42 +305,47 @@ function TrueStory({ story }: { readonly story: Story }): JSX.Element {
   );
 }
 
-function Further({ course }: { readonly course: Course }): JSX.Element {
+function Further({ lesson }: { readonly lesson: LoadedLesson }): JSX.Element {
   return (
     <details class="further">
       <summary>{t('learn.further')}</summary>
-      <ul>{course.further()}</ul>
+      <ul>{lesson.further()}</ul>
     </details>
   );
 }
 
-function Next({ now: { course, number } }: { readonly now: ChapterState }): JSX.Element {
-  const nextAddress = course.firstNumber + number;
-  const nextLesson =
-    course.ending === undefined ? course.others.find((other) => other.number === nextAddress) : undefined;
-  const next = course.chapters[number]?.title() ?? nextLesson?.label();
+function Next({ now: { lesson, number } }: { readonly now: ChapterState }): JSX.Element {
+  const next = nextOf(lesson, number);
   return (
     <p class="row onward">
       {next !== undefined && (
-        <button type="button" class="primary" onClick={() => learn(nextAddress)}>
-          {t('learn.next', { title: next })}
+        <button type="button" class="primary" onClick={() => learn(next.address)}>
+          {t('learn.next', { title: next.title })}
         </button>
       )}
-      {next === undefined && course.ending !== undefined && (
-        <button type="button" class="primary" onClick={course.ending.act}>
-          {course.ending.label()}
+      {next === undefined && lesson.ending !== undefined && (
+        <button type="button" class="primary" onClick={lesson.ending.act}>
+          {lesson.ending.label()}
         </button>
       )}
-      <button type="button" onClick={() => begin(course, number)}>
+      <button type="button" onClick={() => begin(lesson, number)}>
         {t('learn.again')}
       </button>
     </p>
   );
 }
 
+/** After the last chapter comes the next lesson, unless this one has its own ending. */
+function nextOf(lesson: LoadedLesson, number: number): { address: string; title: string } | undefined {
+  const chapter = lesson.chapters[number];
+  if (chapter !== undefined) return { address: addressOf(lesson, chapter), title: chapter.title() };
+  const next = LESSONS[LESSONS.findIndex(({ name }) => name === lesson.name) + 1];
+  return next === undefined || lesson.ending !== undefined ? undefined : { address: next.name, title: titleOf(next) };
+}
+
 /** Offers to restart the chapter after an error, or if the network is not in the state that the chapter needs. */
 function Restart({
-  now: { course, number, chapter, phase, error },
+  now: { lesson, number, chapter, phase, error },
 }: {
   readonly now: ChapterState;
 }): JSX.Element | null {
@@ -367,7 +360,7 @@ function Restart({
           {lab.value?.cluster != null && chainAhead.value === undefined && t('learn.restartHint')}
         </p>
       )}
-      <button type="button" onClick={() => begin(course, number)}>
+      <button type="button" onClick={() => begin(lesson, number)}>
         {t('learn.restart')}
       </button>
     </div>

@@ -1,23 +1,9 @@
 import type { JSX } from 'preact';
 import { t } from '../../page/model/format.js';
-import {
-  FIRST_MONEY_CHAPTER,
-  FIRST_NETWORK_CHAPTER,
-  FIRST_RULES_CHAPTER,
-  FIRST_WALLETS_CHAPTER,
-  LAST_CHAPTER,
-} from '../../page/model/route.js';
 import { Menu } from '../../page/ui/menu.jsx';
 import { ChapterLink } from './chapter-link.jsx';
+import { LESSONS, minutesOf, type Lesson } from './lessons.js';
 import { isFinished } from './progress.js';
-
-const LESSONS = [
-  { name: 'blocks', firstChapter: 1, lastChapter: FIRST_MONEY_CHAPTER - 1, minutes: 45 },
-  { name: 'money', firstChapter: FIRST_MONEY_CHAPTER, lastChapter: FIRST_RULES_CHAPTER - 1, minutes: 25 },
-  { name: 'rules', firstChapter: FIRST_RULES_CHAPTER, lastChapter: FIRST_NETWORK_CHAPTER - 1, minutes: 20 },
-  { name: 'net', firstChapter: FIRST_NETWORK_CHAPTER, lastChapter: FIRST_WALLETS_CHAPTER - 1, minutes: 20 },
-  { name: 'wallets', firstChapter: FIRST_WALLETS_CHAPTER, lastChapter: LAST_CHAPTER, minutes: 25 },
-] as const;
 
 export function LessonMenu(): JSX.Element {
   return (
@@ -30,23 +16,23 @@ export function LessonMenu(): JSX.Element {
 }
 
 interface LessonLinkProps {
-  readonly lesson: (typeof LESSONS)[number];
+  readonly lesson: Lesson;
   readonly number: number;
 }
 
 /** The link exists only while the menu is open, so it also shows the progress that another tab has made. */
-function LessonLink({ lesson: { name, firstChapter, lastChapter, minutes }, number }: LessonLinkProps): JSX.Element {
-  const count = lastChapter - firstChapter + 1;
-  const done = Array.from({ length: count }, (_, i) => firstChapter + i).filter(isFinished).length;
+function LessonLink({ lesson, number }: LessonLinkProps): JSX.Element {
+  const count = lesson.chapters.length;
+  const done = lesson.chapters.filter((chapter) => isFinished(lesson, chapter)).length;
   return (
-    <ChapterLink to={firstChapter}>
+    <ChapterLink to={lesson.name}>
       <b>
-        {number}. {t(`top.${name}`)}
+        {number}. {t(`top.${lesson.menu}`)}
       </b>{' '}
-      <span class="faint">{t('top.minutes', { minutes })}</span>{' '}
+      <span class="faint">{t('top.minutes', { minutes: minutesOf(lesson) })}</span>{' '}
       {done === count && <span class="progress finished">{t('top.finished')}</span>}
       {done > 0 && done < count && <span class="progress faint">{t('top.progress', { done, count })}</span>}{' '}
-      <span class="about">{t(`top.${name}.about`)}</span>
+      <span class="about">{t(`top.${lesson.menu}.about`)}</span>
     </ChapterLink>
   );
 }

@@ -1,17 +1,23 @@
-// The chapters that the learner has played to their end, by their numbers in the page's address.
+// The chapters that the learner has played to their end.
 import { keep, recall } from '../../page/language/kept.js';
+import type { ListedChapter } from './chapter.js';
+import { addressOf, type Lesson } from './lessons.js';
+
+type Named = Pick<Lesson, 'name'>;
 
 /** For a browser that blocks storage, as it does in a sandboxed frame. */
-const finishedNow = new Set<number>();
+const finishedNow = new Set<string>();
 
 /** Each chapter has its own item, so that two tabs never overwrite each other's progress. */
-const keyOf = (chapter: number): string => `finished chapter ${chapter}`;
-
-export function markFinished(chapter: number): void {
-  finishedNow.add(chapter);
-  keep(keyOf(chapter), 'yes');
+function keyOf(lesson: Named, chapter: ListedChapter): string {
+  return `finished chapter ${chapter.alias ?? addressOf(lesson, chapter)}`;
 }
 
-export function isFinished(chapter: number): boolean {
-  return finishedNow.has(chapter) || recall(keyOf(chapter)) !== undefined;
+export function markFinished(lesson: Named, chapter: ListedChapter): void {
+  finishedNow.add(keyOf(lesson, chapter));
+  keep(keyOf(lesson, chapter), 'yes');
+}
+
+export function isFinished(lesson: Named, chapter: ListedChapter): boolean {
+  return finishedNow.has(keyOf(lesson, chapter)) || recall(keyOf(lesson, chapter)) !== undefined;
 }

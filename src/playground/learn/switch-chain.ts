@@ -6,7 +6,7 @@ import { taskQueue } from '../../common/task-queue.js';
 import { t } from '../../page/model/format.js';
 import { nodes } from '../../page/model/network.js';
 import { reasonOf, send } from '../../page/model/rest.js';
-import { chapterNumber } from '../../page/model/route.js';
+import { chapterAddress } from '../../page/model/route.js';
 import { inputOf, process, toChain, type LabCall } from '../lab/page/calls.js';
 import { askAnyLab, currentChain, lab, labNodes, readLab } from '../lab/page/lab.js';
 import { endOtherLesson, perform } from '../lab/page/send-calls.js';
@@ -49,7 +49,7 @@ export async function leaveChain(isToLeave = isOfLesson): Promise<void> {
 
 /** Every lesson chooses its own chain, so going on to another needs no way back. Never rejects. */
 export async function leaveAfterLesson(): Promise<void> {
-  if (chapterNumber.peek() === undefined) await leaveChain();
+  if (chapterAddress.peek() === undefined) await leaveChain();
 }
 
 /**

@@ -3,7 +3,7 @@ import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { ComponentChildren, FunctionComponent, JSX } from 'preact';
 import { clockTime, t } from '../../../page/model/format.js';
 import { homeUrl, isCut } from '../../../page/model/network.js';
-import { chapterNumber } from '../../../page/model/route.js';
+import { chapterAddress } from '../../../page/model/route.js';
 import {
   knownStations,
   MAX_ROOMY_NODES,
@@ -76,7 +76,7 @@ export function NetworkLab({ NetworkMap }: { readonly NetworkMap: FunctionCompon
   const control = { nodeIds, selected, select };
   const isCrowded = stations.length > MAX_ROOMY_NODES;
   // The chapters leave no room for a map that the network does not need.
-  const isMapOptional = !isCrowded && chapterNumber.value === undefined;
+  const isMapOptional = !isCrowded && chapterAddress.value === undefined;
   const showsMap = isCrowded || (isMapOptional && wantsMap.value);
   const instead = commandInstead.value;
   const notes = (

@@ -1,19 +1,16 @@
 import { rich, t } from '../../../page/model/format.js';
-import { FIRST_MONEY_CHAPTER, FIRST_RULES_CHAPTER } from '../../../page/model/route.js';
 import { RulesLink } from '../chapter-link.jsx';
-import type { Course } from '../chapter.js';
-import { CHAPTERS } from './chapters.js';
+import type { LessonContent } from '../chapter.js';
+import { fees } from './chapters/fees.jsx';
+import { paying } from './chapters/paying.jsx';
+import { source } from './chapters/source.jsx';
+import { twice } from './chapters/twice.jsx';
 import { MONEY_CHAIN } from './lesson-chain.jsx';
 import { endInSandbox, leaveOrEnterSandbox } from './sandbox-ending.js';
 
-export const MONEY_COURSE: Course = {
+export const CONTENT: LessonContent = {
   title: () => t('learn.toMoney'),
-  firstNumber: FIRST_MONEY_CHAPTER,
-  chapters: CHAPTERS,
-  others: [
-    { label: () => t('top.blocks'), number: 1 },
-    { label: () => t('top.rules'), number: FIRST_RULES_CHAPTER },
-  ],
+  chapters: { source, paying, fees, twice },
   chain: { ...MONEY_CHAIN, leave: leaveOrEnterSandbox },
   further: () => (
     <>

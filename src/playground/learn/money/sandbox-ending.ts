@@ -1,6 +1,6 @@
 // Lets a lesson end in the sandbox.
 import { learn } from '../../../page/model/route.js';
-import { loadSandbox } from '../offers.jsx';
+import { loadSandbox } from '../lazy-sandbox.jsx';
 import { leaveAfterLesson } from '../switch-chain.js';
 
 let isSandboxNext = false;

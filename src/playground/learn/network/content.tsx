@@ -1,9 +1,12 @@
 import { rich, t } from '../../../page/model/format.js';
 import { dropOldNews } from '../../../page/model/reorgs.js';
-import { FIRST_MONEY_CHAPTER, FIRST_NETWORK_CHAPTER, learn } from '../../../page/model/route.js';
+import { learn } from '../../../page/model/route.js';
 import { LabWithMap } from '../../map/page/lazy-map.jsx';
-import type { Course } from '../chapter.js';
-import { CHAPTERS } from './chapters.js';
+import type { LessonContent } from '../chapter.js';
+import { join } from './chapters/join.jsx';
+import { stale } from './chapters/stale.jsx';
+import { stop } from './chapters/stop.jsx';
+import { travel } from './chapters/travel.jsx';
 import { NETWORK_CHAIN } from './network-chain.jsx';
 import './network.css';
 
@@ -21,14 +24,9 @@ async function leave(): Promise<void> {
   isFreePlayNext = false;
 }
 
-export const NETWORK_COURSE: Course = {
+export const CONTENT: LessonContent = {
   title: () => t('top.net'),
-  firstNumber: FIRST_NETWORK_CHAPTER,
-  chapters: CHAPTERS,
-  others: [
-    { label: () => t('top.blocks'), number: 1 },
-    { label: () => t('top.money'), number: FIRST_MONEY_CHAPTER },
-  ],
+  chapters: { travel, join, stop, stale },
   chain: { ...NETWORK_CHAIN, leave },
   subject: () => <LabWithMap />,
   further: () => (

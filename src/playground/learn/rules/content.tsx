@@ -1,20 +1,15 @@
 import { rich, t } from '../../../page/model/format.js';
-import { FIRST_MONEY_CHAPTER, FIRST_NETWORK_CHAPTER, FIRST_RULES_CHAPTER } from '../../../page/model/route.js';
 import { ChapterLink } from '../chapter-link.jsx';
-import type { Course } from '../chapter.js';
+import type { LessonContent } from '../chapter.js';
 import { MONEY_CHAIN } from '../money/lesson-chain.jsx';
 import { leaveAfterLesson } from '../switch-chain.js';
-import { CHAPTERS } from './chapters.js';
+import { bitcoin } from './bitcoin/chapter.jsx';
+import { hard } from './chapters/hard.jsx';
+import { soft } from './chapters/soft.jsx';
 
-export const RULES_COURSE: Course = {
+export const CONTENT: LessonContent = {
   title: () => t('top.rules'),
-  firstNumber: FIRST_RULES_CHAPTER,
-  chapters: CHAPTERS,
-  others: [
-    { label: () => t('top.blocks'), number: 1 },
-    { label: () => t('top.money'), number: FIRST_MONEY_CHAPTER },
-    { label: () => t('top.net'), number: FIRST_NETWORK_CHAPTER },
-  ],
+  chapters: { soft, hard, bitcoin },
   chain: { ...MONEY_CHAIN, leave: leaveAfterLesson },
   further: () => (
     <>

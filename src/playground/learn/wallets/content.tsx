@@ -1,12 +1,15 @@
 import { rich, t } from '../../../page/model/format.js';
-import { FIRST_MONEY_CHAPTER, FIRST_WALLETS_CHAPTER } from '../../../page/model/route.js';
 import { Instead } from '../../lab/page/instead.jsx';
 import { lab } from '../../lab/page/lab.js';
-import type { Course, LessonChain } from '../chapter.js';
+import type { LessonContent, LessonChain } from '../chapter.js';
 import { coinChain } from '../money/lesson-chain.jsx';
 import { WALLETS_HALVING_INTERVAL } from '../own-chains.js';
 import { endInSandbox, leaveOrEnterSandbox } from '../money/sandbox-ending.js';
-import { CHAPTERS } from './chapters.js';
+import { bytes } from './chapters/bytes.jsx';
+import { cut } from './chapters/cut.jsx';
+import { forge } from './chapters/forge.jsx';
+import { hide } from './chapters/hide.jsx';
+import { keys } from './chapters/keys.jsx';
 
 const OWN_CHAIN = coinChain('wallets', WALLETS_HALVING_INTERVAL);
 
@@ -21,11 +24,9 @@ const enter: LessonChain['enter'] = (labState, say) => {
   );
 };
 
-export const WALLETS_COURSE: Course = {
+export const CONTENT: LessonContent = {
   title: () => t('top.wallets'),
-  firstNumber: FIRST_WALLETS_CHAPTER,
-  chapters: CHAPTERS,
-  others: [{ label: () => t('top.money'), number: FIRST_MONEY_CHAPTER }],
+  chapters: { keys, bytes, cut, forge, hide },
   chain: { ...OWN_CHAIN, enter, leave: leaveOrEnterSandbox },
   further: () => <li>{rich('light.end.code', { path: <code>src/client/light/light-wallet.ts</code> })}</li>,
   ending: { label: () => t('top.play'), act: endInSandbox },
