@@ -140,8 +140,10 @@ export function playLesson(name: string, language: string, chapters: readonly Ch
     },
   );
 
-  it("has no other chapter, and returns to the reader's chain when it is closed", async () => {
+  it("has no other chapter, names its chain, and returns to the reader's chain when it is closed", async () => {
     expect(reader.all(links)).toHaveLength(chapters.length);
+    const { chains } = await reader.lab(1);
+    expect(chains?.find(({ isCurrent }) => isCurrent)?.lesson?.name).toBe(name === 'rules' ? 'money' : name);
     await reader.click('.learn .leave a:last-child');
     await reader.tab.until('the lesson has left', async () => {
       const lab = await reader.lab(1).catch(() => undefined);

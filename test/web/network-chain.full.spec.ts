@@ -47,7 +47,7 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   expect(inLesson.cluster!.nodes.map(({ state }) => state)).toEqual(Array(12).fill('running'));
   expect(inLesson.chains!.find(({ isCurrent }) => isCurrent)).toMatchObject({
     outbound: 2,
-    lesson: { returnsTo: 'minichain' },
+    lesson: { name: 'network', returnsTo: 'minichain' },
   });
   expect(addedFolders()).toHaveLength(9);
 

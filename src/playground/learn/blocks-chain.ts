@@ -25,5 +25,5 @@ async function enterInCluster(say: (text: string) => void): Promise<void> {
   await startedChain();
   if (isInUse()) return;
   say(t('learn.startingChain'));
-  await switchChain(newChain({ coins: false, retargetInterval: 0, forLesson: true }));
+  await switchChain(newChain({ coins: false, retargetInterval: 0, forLesson: true, lessonName: 'blocks' }));
 }

@@ -4,22 +4,17 @@ import type { LabView } from '../../client/answers.js';
 import { nodes } from '../../page/model/network.js';
 import { currentChain, lab } from '../lab/page/lab.js';
 
-/** Bitcoin's interval, so that the rewards outlast any visit. It also tells the sandbox's chain from the lesson's. */
-export const SANDBOX_HALVING_INTERVAL = 210_000;
-/** Tells the chain of "Wallets" from that of "Money", whose rewards would end within the lesson. */
-export const WALLETS_HALVING_INTERVAL = 1_000;
-
 export type Chain = NonNullable<LabView['chains']>[number];
 
-export type Purpose = 'blocks' | 'money' | 'network' | 'wallets' | 'sandbox';
-
-/** Says what a chain was started for, or returns undefined for one of the reader's. "Rules" uses the chain of "Money". */
-export function purposeOf(chain: Chain | undefined): Purpose | undefined {
+/** Returns the name of the lesson that started a chain, or `sandbox`. "Rules" uses the chain of "Money". */
+export function purposeOf(chain: Chain | undefined): string | undefined {
   if (chain?.lesson === undefined) return undefined;
+  if (chain.lesson.name !== undefined) return chain.lesson.name;
+  // minichain 2.1 stored no name, but each of its purposes had different rules.
   if (chain.outbound !== undefined) return 'network';
   if (chain.coins === undefined) return 'blocks';
-  if (chain.coins.halvingInterval === WALLETS_HALVING_INTERVAL) return 'wallets';
-  return chain.coins.halvingInterval === SANDBOX_HALVING_INTERVAL ? 'sandbox' : 'money';
+  if (chain.coins.halvingInterval === 1_000) return 'wallets';
+  return chain.coins.halvingInterval === 210_000 ? 'sandbox' : 'money';
 }
 
 export function isSandbox(chain: Chain | undefined): boolean {
@@ -31,7 +26,7 @@ export function isOfLesson(chain: Chain | undefined): boolean {
 }
 
 /** Reports whether the nodes are on a chain for this purpose, and their clocks allow another block. */
-export function canMineFor(purpose: Purpose): boolean {
+export function canMineFor(purpose: string): boolean {
   const isAhead = nodes.peek().some(({ status }) => status?.chainAhead !== undefined);
   return purposeOf(currentChain.peek()) === purpose && !isAhead;
 }

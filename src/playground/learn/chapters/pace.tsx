@@ -49,7 +49,13 @@ function play(): Play {
         button: t('learn.pace.newChain'),
         act: () =>
           arrange(
-            newChain({ retargetInterval: INTERVAL, targetSpacingSeconds: SPACING, coins: false, forLesson: true }),
+            newChain({
+              retargetInterval: INTERVAL,
+              targetSpacingSeconds: SPACING,
+              coins: false,
+              forLesson: true,
+              lessonName: 'blocks',
+            }),
           ),
         waiting: () => t('learn.pace.starting'),
         hasHappened: () =>

@@ -10,7 +10,7 @@ import { Instead } from '../../lab/page/instead.jsx';
 import { newChain } from '../../lab/page/calls.js';
 import { lab } from '../../lab/page/lab.js';
 import type { LessonChain } from '../chapter.js';
-import { canMineFor, purposeOf, type Purpose } from '../own-chains.js';
+import { canMineFor, purposeOf } from '../own-chains.js';
 import { oneAtATime, startedChain, switchChain } from '../switch-chain.js';
 
 const START_WITH_COINS = 'npm start -- --coins';
@@ -25,18 +25,17 @@ type CoinChain = Pick<LessonChain, 'isInUse' | 'enter'>;
 /** The halving interval is short enough for the reader to mine through it. */
 export const MONEY_CHAIN: CoinChain = coinChain('money', 10);
 
-/** @param halvingInterval must be one by which `purposeOf` recognises the purpose. */
-export function coinChain(purpose: Purpose, halvingInterval: number): CoinChain {
+export function coinChain(lessonName: string, halvingInterval: number): CoinChain {
   async function isInUse(): Promise<boolean> {
-    return canMineFor(purpose) && (await obstacleOfCoins()) === undefined;
+    return canMineFor(lessonName) && (await obstacleOfCoins()) === undefined;
   }
 
   async function enterInCluster(say: (text: string) => void): Promise<void> {
-    const isOwn = purposeOf(await startedChain()) === purpose;
+    const isOwn = purposeOf(await startedChain()) === lessonName;
     if (await isInUse()) return;
     say(t(isOwn ? 'money.lesson.replacing' : 'money.lesson.starting'));
     // The chapters mine many blocks at once, which would raise an adjusting difficulty.
-    await switchChain(newChain({ ...RULES, halvingInterval, retargetInterval: 0, forLesson: true }));
+    await switchChain(newChain({ ...RULES, halvingInterval, retargetInterval: 0, forLesson: true, lessonName }));
   }
 
   return {

@@ -16,7 +16,7 @@ import { addressProblem, currentChain, haltedCount, hasLab, lab, labNodes, readL
 import { LossQuestion } from '../../lab/page/loss-question.jsx';
 import { endOtherLesson } from '../../lab/page/send-calls.js';
 import { addedNodes, changedSettings, otherLesson, outsideNodes } from '../losses.js';
-import { isSandbox, SANDBOX_HALVING_INTERVAL } from '../own-chains.js';
+import { isSandbox } from '../own-chains.js';
 import { leaveChain, oneAtATime, returnError, startedChain, switchChain } from '../switch-chain.js';
 import { until } from '../until.js';
 import { liveNodes } from '../world.js';
@@ -25,7 +25,8 @@ import { adviceFor, obstacleOfCoins } from './lesson-chain.jsx';
 import { balanceAt, fund, mineTo } from './purse.js';
 import './sandbox.css';
 
-const RULES = { ...DEFAULT_COIN_RULES, halvingInterval: SANDBOX_HALVING_INTERVAL };
+/** The halving interval is Bitcoin's, so that the rewards outlast any visit. */
+const RULES = { ...DEFAULT_COIN_RULES, halvingInterval: 210_000 };
 const PLAYERS = ['alice', 'bob'];
 /** Enough for the payment that the form suggests. */
 const FUNDS_CENTS = 1_000;
@@ -101,7 +102,7 @@ async function openChain(): Promise<void> {
   if (isSandbox(await startedChain())) return;
   const earlier = lab.peek()?.chains?.find(isSandbox);
   // Mining by hand would raise an adjusting difficulty.
-  const fresh = newChain({ ...RULES, retargetInterval: 0, forLesson: true });
+  const fresh = newChain({ ...RULES, retargetInterval: 0, forLesson: true, lessonName: 'sandbox' });
   try {
     await switchChain(earlier === undefined ? fresh : toChain(earlier.name));
   } catch (error) {

@@ -12,7 +12,7 @@ import { PlayInTab } from './play-in-tab.jsx';
 
 const NODES = 12;
 /** The difficulty is fixed, because the chapters set the pace of blocks themselves. */
-const RULES = { coins: false, retargetInterval: 0, outbound: 2, forLesson: true };
+const RULES = { coins: false, retargetInterval: 0, outbound: 2, forLesson: true, lessonName: 'network' };
 /** The nodes that one run of a chapter may add. */
 const NEWCOMERS = 2;
 /** With more newcomers than this, the map is crowded, so the lesson starts afresh. */

@@ -3,7 +3,6 @@ import { Instead } from '../../lab/page/instead.jsx';
 import { lab } from '../../lab/page/lab.js';
 import type { LessonContent, LessonChain } from '../chapter.js';
 import { coinChain } from '../money/lesson-chain.jsx';
-import { WALLETS_HALVING_INTERVAL } from '../own-chains.js';
 import { endInSandbox, leaveOrEnterSandbox } from '../money/sandbox-ending.js';
 import { bytes } from './chapters/bytes.jsx';
 import { cut } from './chapters/cut.jsx';
@@ -11,7 +10,8 @@ import { forge } from './chapters/forge.jsx';
 import { hide } from './chapters/hide.jsx';
 import { keys } from './chapters/keys.jsx';
 
-const OWN_CHAIN = coinChain('wallets', WALLETS_HALVING_INTERVAL);
+/** On the chain of "Money", the rewards would end within the lesson. */
+const OWN_CHAIN = coinChain('wallets', 1_000);
 
 /** The chapters fill blocks and cause a fork, so they never use the reader's chain, as "Money" may. */
 const enter: LessonChain['enter'] = (labState, say) => {
