@@ -28,7 +28,8 @@ it('every text is used in the source code', () => {
     .map((path) => readFileSync(path, 'utf8'))
     .join();
   const built = [...source.matchAll(/`([a-z]+\.[\w.-]*)\$\{/g)].map(([, start]) => start!);
-  built.push(...LESSONS.map(({ texts, sheetTexts = texts }) => `${sheetTexts}.sheet.`));
+  for (const { texts, sheetTexts = texts, chapters } of LESSONS)
+    built.push(`${sheetTexts}.sheet.`, ...chapters.map(({ name }) => `${texts}.${name}.title`));
   const quoted = new Set([...source.matchAll(/(?<=(['"]))[\w.-]+(?=\1)/g)].map(([name]) => name));
   const isUsed = (name: string): boolean => quoted.has(name) || built.some((start) => name.startsWith(start));
   expect(Object.keys(english).filter((name) => name !== 'about' && !isUsed(name))).toEqual([]);

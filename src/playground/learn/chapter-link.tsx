@@ -24,7 +24,3 @@ export function MoneyLink(): JSX.Element {
 export function RulesLink(): JSX.Element {
   return <ChapterLink to="rules">{t('top.rules')}</ChapterLink>;
 }
-
-export function NetworkLink(): JSX.Element {
-  return <ChapterLink to="network">{t('top.net')}</ChapterLink>;
-}

@@ -41,7 +41,6 @@ afterAll(() => app.close());
 
 function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}): Chapter {
   return {
-    title: () => 'Title',
     intro: () => 'Introduction',
     story: { text: () => 'Story', source: '' },
     play: () => ({ steps, explain: () => ['That is', 'why.'] }),
@@ -52,7 +51,7 @@ function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}): Chapter
 function lessonOf(...chapters: Chapter[]): LoadedLesson {
   return {
     name: 'test',
-    chapters: chapters.map((chapter) => ({ ...chapter, name: 'one' })),
+    chapters: chapters.map((chapter) => ({ ...chapter, name: 'one', title: () => 'Title' })),
     others: [],
     further: () => h('li', {}),
   };

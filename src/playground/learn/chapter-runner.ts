@@ -23,7 +23,7 @@ import { closeReplay, replay } from '../../page/model/replay.js';
 import { request, reasonOf } from '../../page/model/rest.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
-import type { Chapter, ListedChapter, LoadedLesson, Play } from './chapter.js';
+import type { Chapter, LoadedLesson, Play } from './chapter.js';
 import { addedNodes, changedSettings, haltedNodes, otherLesson, outsideNodes, sandboxChain } from './losses.js';
 import { canChangeChain, isOfLesson } from './own-chains.js';
 import { releaseLab, takeLab, tolerateChanges, upset } from './ownership.js';
@@ -40,7 +40,7 @@ export interface ChapterState {
   readonly lesson: LoadedLesson;
   /** The chapter's number as the reader sees it, from 1 in each lesson. */
   readonly number: number;
-  readonly chapter: ListedChapter & Chapter;
+  readonly chapter: LoadedLesson['chapters'][number];
   readonly play: Play;
   /** Sentences that describe the faults that had to be removed before the chapter began. */
   readonly setUp: readonly string[];

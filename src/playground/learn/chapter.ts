@@ -64,7 +64,6 @@ export type Mining = 'off' | { readonly mode: 'entries' | 'always'; readonly sec
 
 /** The texts are functions, because minichain.html changes its language without a reload. */
 export interface Chapter {
-  title(): string;
   intro(): string;
   /**
    * How the nodes mine when the chapter begins. Undefined if the chapter does not need the lab and leaves the network
@@ -125,5 +124,5 @@ export interface ListedChapter {
 export interface LoadedLesson extends Omit<LessonContent, 'chapters'> {
   readonly name: string;
   readonly others: readonly string[];
-  readonly chapters: readonly (ListedChapter & Chapter)[];
+  readonly chapters: readonly (ListedChapter & Chapter & { title(): string })[];
 }

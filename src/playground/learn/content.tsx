@@ -1,6 +1,6 @@
 import { rich, t } from '../../page/model/format.js';
 import { BLOCKS_CHAIN } from './blocks-chain.js';
-import { ChapterLink, MoneyLink, NetworkLink, RulesLink } from './chapter-link.jsx';
+import { ChapterLink, MoneyLink, RulesLink } from './chapter-link.jsx';
 import type { LessonContent } from './chapter.js';
 import { block } from './chapters/block.jsx';
 import { cheating } from './chapters/cheating.jsx';
@@ -20,7 +20,7 @@ export const CONTENT: LessonContent = {
     <>
       <li>{rich('learn.further.money', { link: <MoneyLink /> })}</li>
       <li>{rich('learn.further.rules', { link: <RulesLink /> })}</li>
-      <li>{rich('learn.further.network', { link: <NetworkLink /> })}</li>
+      <li>{rich('learn.further.network', { link: <ChapterLink to="network">{t('top.net')}</ChapterLink> })}</li>
       <li>
         {rich('learn.further.lab', { link: <ChapterLink to={undefined}>{t('learn.further.labLink')}</ChapterLink> })}
       </li>

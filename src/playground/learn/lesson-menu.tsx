@@ -15,13 +15,8 @@ export function LessonMenu(): JSX.Element {
   );
 }
 
-interface LessonLinkProps {
-  readonly lesson: Lesson;
-  readonly number: number;
-}
-
 /** The link exists only while the menu is open, so it also shows the progress that another tab has made. */
-function LessonLink({ lesson, number }: LessonLinkProps): JSX.Element {
+function LessonLink({ lesson, number }: { readonly lesson: Lesson; readonly number: number }): JSX.Element {
   const count = lesson.chapters.length;
   const done = lesson.chapters.filter((chapter) => isFinished(lesson, chapter)).length;
   return (

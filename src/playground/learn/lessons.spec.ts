@@ -82,10 +82,11 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
   const sheet = lesson === LESSONS[0] ? 'sheet' : `${lesson.sheetTexts ?? lesson.texts}.sheet`;
   const minutes = minutesOf(lesson);
 
-  it('has the texts that the sheet shows', () => {
+  it("has its chapters' titles, and the sheet's texts", () => {
     const names = lesson.chapters
       .filter((chapter) => chapter.minutes !== undefined)
-      .flatMap(({ name }) => [`${lesson.texts}.${name}.title`, `${sheet}.${name}.ask`, `${sheet}.${name}.answer`]);
+      .flatMap(({ name }) => [`${sheet}.${name}.ask`, `${sheet}.${name}.answer`]);
+    names.push(...lesson.chapters.map(({ name }) => `${lesson.texts}.${name}.title`));
     expect([`${sheet}.title`, `${sheet}.intro`, ...names].filter((name) => !(name in english))).toEqual([]);
   });
 

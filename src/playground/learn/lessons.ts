@@ -1,6 +1,6 @@
 // The table of the lessons, which gives the menu, the addresses and the lesson sheet. The first view and tests outside
 // a browser import it, so it reaches a lesson's code only through `load`. That code never imports the table.
-import type { TextName } from '../../common/text/texts.js';
+import { t, type TextName } from '../../common/text/texts.js';
 import type { LessonContent, ListedChapter, LoadedLesson } from './chapter.js';
 
 export interface Lesson {
@@ -105,7 +105,7 @@ export async function loadLesson(lesson: Lesson): Promise<LoadedLesson> {
   const chapters = lesson.chapters.map((listed) => {
     const chapter = CONTENT.chapters[listed.name];
     if (chapter === undefined) throw new Error(`The content of ${lesson.name} lacks the chapter ${listed.name}.`);
-    return { ...listed, ...chapter };
+    return { ...listed, ...chapter, title: () => t(`${lesson.texts}.${listed.name}.title` as TextName) };
   });
   return { ...CONTENT, name: lesson.name, others: lesson.others, chapters };
 }

@@ -7,7 +7,6 @@ import { EntryField } from '../entry-field.jsx';
 import { isMinedEverywhere, liveNode, liveNodes, postTo } from '../world.js';
 
 export const block: Chapter = {
-  title: () => t('learn.block.title'),
   intro: () => t('learn.block.intro'),
   mining: { mode: 'entries', seconds: 6 },
   story: {

@@ -9,7 +9,6 @@ import { waitUntil, watchedStep } from '../watched-step.js';
 import { blockOf, isMinedEverywhere, liveNode, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
 export const cheating: Chapter = {
-  title: () => t('learn.cheating.title'),
   intro: () => t('learn.cheating.intro'),
   mining: 'off',
   story: {

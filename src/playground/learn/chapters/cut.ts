@@ -19,7 +19,6 @@ import {
 const BLOCKS = 2;
 
 export const cut: Chapter = {
-  title: () => t('learn.cut.title'),
   intro: () => t('learn.cut.intro'),
   mining: 'off',
   story: {

@@ -11,7 +11,6 @@ import { branchOf, heightOf, isTie, liveNode, liveNodes } from '../world.js';
 const SECONDS = 2;
 
 export const fork: Chapter = {
-  title: () => t('learn.fork.title'),
   intro: () => t('learn.fork.intro'),
   mining: 'off',
   story: {

@@ -9,7 +9,6 @@ import { slowDown } from '../slow-down.js';
 import { agree, heightOf, liveNode, liveNodes, mineAt } from '../world.js';
 
 export const news: Chapter = {
-  title: () => t('learn.news.title'),
   intro: () => t('learn.news.intro'),
   mining: 'off',
   story: {

@@ -22,7 +22,6 @@ const SPACING = 2;
 const HARDER = 1.4;
 
 export const pace: Chapter = {
-  title: () => t('learn.pace.title'),
   intro: () => t('learn.pace.intro'),
   mining: 'off',
   needsNewChain: true,

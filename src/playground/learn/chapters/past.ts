@@ -17,7 +17,6 @@ const MAX_LEAD = 3;
 const BLOCK_MS = 3_000;
 
 export const past: Chapter = {
-  title: () => t('learn.past.title'),
   intro: () => t('learn.past.intro'),
   mining: 'off',
   story: {

@@ -13,7 +13,6 @@ import { isMinedEverywhere } from '../world.js';
 import { DownloadLink } from '../../../page/ui/download-link.jsx';
 
 export const proof: Chapter = {
-  title: () => t('learn.proof.title'),
   intro: () => t('learn.proof.intro'),
   mining: { mode: 'entries', seconds: 2 },
   story: {

@@ -8,7 +8,6 @@ import { waitUntil, watchedStep } from '../watched-step.js';
 import { isMinedEverywhere, liveNode, liveNodes, mineAt, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
 export const winner: Chapter = {
-  title: () => t('learn.winner.title'),
   intro: () => t('learn.winner.intro'),
   mining: 'off',
   story: {

@@ -17,7 +17,6 @@ const ZEROS = 4;
 const BY_HAND = 5;
 
 export const work: Chapter = {
-  title: () => t('learn.work.title'),
   intro: () => t('learn.work.intro'),
   story: {
     text: () => t('learn.work.story'),

@@ -9,7 +9,6 @@ type GuessName = 'keys.steal' | 'keys.lose' | 'bytes.check' | 'cut.ask' | 'forge
 /** @param source the address of the true story's source. */
 export function chapterOf(name: ChapterName, source: string, play: () => Play): Chapter {
   return {
-    title: () => t(`light.${name}.title`),
     intro: () => t(`light.${name}.intro`),
     mining: 'off',
     story: { text: () => t(`light.${name}.story`), source },

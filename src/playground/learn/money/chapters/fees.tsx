@@ -41,7 +41,6 @@ const OTHERS: readonly Plan[] = [
 ];
 
 export const fees: Chapter = {
-  title: () => t('money.fees.title'),
   intro: () => t('money.fees.intro', { room: ROOM }),
   mining: 'off',
   story: {

@@ -25,7 +25,6 @@ const MIN_CENTS = 3;
 const LOOKUP_ROWS = 7;
 
 export const paying: Chapter = {
-  title: () => t('money.paying.title'),
   intro: () => t('money.paying.intro'),
   mining: 'off',
   isLabOptional: true,

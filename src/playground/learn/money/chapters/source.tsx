@@ -25,7 +25,6 @@ const MAX_BLOCKS_TO_HALVING = 20;
 const BARS = 7;
 
 export const source: Chapter = {
-  title: () => t('money.source.title'),
   intro: () => t('money.source.intro'),
   mining: 'off',
   isLabOptional: true,

@@ -18,7 +18,6 @@ const MAJORITY = 70;
 const MINORITY = 20;
 
 export const twice: Chapter = {
-  title: () => t('money.twice.title'),
   intro: () => t('money.twice.intro'),
   mining: 'off',
   story: {

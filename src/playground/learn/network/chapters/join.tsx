@@ -19,7 +19,6 @@ const BLOCKS = 3;
 const REPLAY_MS = 4_000;
 
 export const join: Chapter = {
-  title: () => t('net.join.title'),
   intro: () => t('net.join.intro'),
   mining: 'off',
   story: {

@@ -23,7 +23,6 @@ import { drawnView, nextView, readView, viewWhen } from '../view.js';
 const HEALING_MS = 15_000;
 
 export const stop: Chapter = {
-  title: () => t('net.stop.title'),
   intro: () => t('net.stop.intro'),
   mining: 'off',
   story: {

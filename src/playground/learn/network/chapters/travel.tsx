@@ -30,7 +30,6 @@ interface Trial extends Journey {
 }
 
 export const travel: Chapter = {
-  title: () => t('net.travel.title'),
   intro: () => t('net.travel.intro', { n: labNodes.value.length, lesson: t('top.blocks') }),
   mining: 'off',
   story: {

@@ -18,7 +18,6 @@ const AMOUNT_DIGIT = 6;
 const MEASURE_MS = 2_000;
 
 export const bitcoin: Chapter = {
-  title: () => t('rules.bitcoin.title'),
   intro: () => t('rules.bitcoin.intro'),
   story: {
     text: () => t('rules.bitcoin.story'),

@@ -17,7 +17,6 @@ const COINS_CENTS = 1_000;
 const WALLETS = ['alice', 'bob'];
 
 export const hard: Chapter = {
-  title: () => t('rules.hard.title'),
   intro: () => t('rules.hard.intro'),
   mining: 'off',
   story: {
