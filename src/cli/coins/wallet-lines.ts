@@ -18,7 +18,6 @@ const STATE_WORDS: Readonly<Record<NodeReport['state'], string>> = {
   refused: 'fails a check',
   'no-answer': 'gives no usable answer',
   'other-network': 'is on another network',
-  'needs-upgrade': 'needs an upgrade',
 };
 
 interface LineOptions {

@@ -105,16 +105,16 @@ it('is not stopped by servers that hang, babble or never end, and gives them no 
   }
 });
 
-it('prints no balance if its only node has no proofs', async () => {
+it('prints no balance if its only node refuses the request for proofs', async () => {
   const url = await startNode();
   await cli(`mine --url ${url}`);
-  const old = await startServer((request, response) => {
+  const refusing = await startServer((request, response) => {
     if (request.url!.includes('proofs')) response.writeHead(400).end('{"detail":"unknown parameter proofs"}');
     else void fetch(url + request.url!).then(async (answer) => response.end(await answer.text()));
   });
-  const { code, out } = await cli(`wallet watch alice --once --ask ${old}`);
+  const { code, out } = await cli(`wallet watch alice --once --ask ${refusing}`);
   expect(code).toBe(EXIT.unreachable);
-  expect(out).toContain('needs an upgrade');
+  expect(out).toContain('it says "unknown parameter proofs"');
   expect(out).not.toContain('balance');
 });
 

@@ -11,22 +11,19 @@ const MAX_REASON_LENGTH = 120;
  * - `behind`: it has listed less than that, or has said in its last turn that it is catching up.
  * - `other-branch`: its tip is not on the chain with the most work.
  * - `refused`: an answer failed one of the wallet's checks.
- * - `no-answer`, `other-network`, `needs-upgrade`: it could not be used.
+ * - `no-answer`, `other-network`: it could not be used.
  *
  * A `reason` is one short line of printable ASCII, and has the node's own words in quotes.
  */
 export type NodeReport =
   | { readonly state: 'asking' }
   | { readonly state: 'current' | 'behind' | 'other-branch'; readonly height: number }
-  | { readonly state: 'refused' | 'no-answer' | 'other-network' | 'needs-upgrade'; readonly reason: string };
+  | { readonly state: 'refused' | 'no-answer' | 'other-network'; readonly reason: string };
 
 export function reportOfFailure(error: Error): NodeReport {
   if (error instanceof ProofError || error instanceof RuleError) {
     const isOtherNetwork = error instanceof ProofError && error.check === 'network';
     return { state: isOtherNetwork ? 'other-network' : 'refused', reason: harmless(error.message) };
-  }
-  if (error instanceof MinichainError && error.status === 400 && error.detail.includes('proofs')) {
-    return { state: 'needs-upgrade', reason: 'it has no proofs for wallets; upgrade it to 2.1 or later' };
   }
   return { state: 'no-answer', reason: reasonOf(error) };
 }

@@ -155,10 +155,10 @@ describe('a bad node beside an honest one', () => {
       /another genesis/,
     ],
     [
-      'that it does not know `proofs`',
-      chain.asked({ activity: refusing('unknown query parameter `proofs`', 400) }),
-      'needs-upgrade',
-      /upgrade it/,
+      'an error instead of the activity',
+      chain.asked({ activity: refusing('invalid cursor', 400) }),
+      'no-answer',
+      /^it says "invalid cursor"$/,
     ],
     [
       'a harmful error',
