@@ -99,7 +99,6 @@ mc_id=${mc_facts%% *}
 mc_name=layers-$(printf '%s' "${mc_facts#* }" | cksum | cut -d ' ' -f 1)
 is_complete "$mc_name" || copy_image || case $? in
   130) exit 130 ;;
-  127) fail "the image $mc_image is older than this clone: run \`docker compose up -d --build\`" ;;
   *) suggest_container "cannot copy the program out of $mc_image into $mc_copies" ;;
 esac
 run_copy "$mc_name" "$@"
