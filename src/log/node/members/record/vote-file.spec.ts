@@ -34,6 +34,12 @@ it('reads a single record without a line break, as earlier releases wrote it', (
   expect(load()).toEqual(recordOf(7));
 });
 
+it.each([{ isReleased: true }, {}])('keeps the members of version 0 as they were saved, with %j', (rest) => {
+  const record = { ...recordOf(1), zero: { members: [{ name: 'acme', key: 'cd'.repeat(32) }], ...rest } };
+  new VoteFile(path).save(record);
+  expect(load()).toEqual(record);
+});
+
 it('falls back to the previous record if a crash truncated the last one, and can save again', () => {
   save(1, 2);
   const text = readFileSync(path, 'utf8');

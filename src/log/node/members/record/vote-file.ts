@@ -27,9 +27,9 @@ const schema = z.object({
   network: hex(64).optional(),
   /** Whether `own` may lack votes. */
   isRecovering: z.boolean().optional(),
-  /** The members of version 0. `isReleased` decides nothing, but a downgrade to 2.0 needs it. */
+  /** The members of version 0. `isReleased` decides nothing. It is written because 2.1 requires it after a downgrade. */
   zero: z
-    .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean() })
+    .object({ members: z.array(z.object({ name: z.string(), key: hex(64) })), isReleased: z.boolean().optional() })
     .optional(),
   /**
    * The member lists under which the node votes, each as an array of names. Normally there is one. In version 0 there
