@@ -36,16 +36,15 @@ function found(text: string, pattern: RegExp): string[] {
   return [...new Set([...text.matchAll(pattern)].map(([whole, group]) => group ?? whole))].sort();
 }
 
-/** Returns the link fragments of a page: its anchors, and those that GitHub generates for its headings. */
+/** Returns the link fragments that GitHub generates for a page's headings. */
 function fragmentsOf(page: string): string[] {
   const headings = [...textOf(page).matchAll(/^#+ (.*)$/gm)].map(([, title]) => title!);
-  const generated = headings.map((title) =>
+  return headings.map((title) =>
     title
       .toLowerCase()
       .replace(/[^\p{L}\p{N} _-]/gu, '')
       .replaceAll(' ', '-'),
   );
-  return [...generated, ...found(textOf(page), /<a id="([^"]+)">/g)];
 }
 
 /** Returns the links whose text names a class or a function, such as [`Pool.has`](pool.ts). */
