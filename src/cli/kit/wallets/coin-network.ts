@@ -18,7 +18,7 @@ export interface CoinNetwork {
 /** Returns the name of a key's wallet, or the shortened key. The result is safe to print. */
 export type NameOf = (key: string) => string;
 
-/** @throws CliError if the network has no coins, which includes all nodes of releases before coins. */
+/** @throws CliError if the network has no coins. */
 export async function coinNetworkOf(client: NodeClient, { env }: Terminal): Promise<CoinNetwork> {
   const { genesis, coins } = (await client.ask('GET /network', {})).body;
   if (coins !== undefined) return { genesis, rules: coins, nodeIds: await nodeIdsOf(client) };

@@ -44,8 +44,8 @@ export function openRecord(
     // database has a later final block than the record does.
     const lastFinal = openPastVotes(database, record.genesis, network).lastFinal();
     if (lastFinal.some(({ round }) => round > record.final.round)) return false;
-    // A downgrade to minichain 0.2 drops the save counter from the record, which then looks like an old copy. Normally
-    // the other members would supply the missing votes. A sole member has no one to ask, so its record is accepted.
+    // Such a record also looks old if the database has a save counter. Normally the other members would supply the
+    // missing votes. A sole member has no one to ask, so its record is accepted.
     const isLoneAndReleased = record.saves === undefined && record.lists.flat().length === 1;
     return isLoneAndReleased || (record.saves ?? 0) >= counter.load();
   };
