@@ -2,12 +2,11 @@ import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { RecordedMessage } from '../../client/answers.js';
 import '../../common/english.js';
-import english from '../../common/languages/en.json' with { type: 'json' };
 import { MESSAGES } from '../../node/core/peers/protocol/messages.js';
 import { RULE_FILES } from '../cheats/rules.js';
 import { conversationOf } from './conversation.js';
-import { MESSAGE_KINDS, protoFileOf, protoNameOf } from './kinds.js';
-import { labelOf } from './labels.js';
+import { MESSAGE_KINDS, protoFileOf, protoNameOf, type RecordedKind } from './kinds.js';
+import { labelOf, purposeOf } from './labels.js';
 
 function record(id: string, end: 'sent' | 'received', atMs: number, from = 'a', to = 'b'): RecordedMessage {
   return {
@@ -46,14 +45,22 @@ it("the receiver's record names a peer that the sender knows only by its address
   expect(arrows).toMatchObject([{ from: 'a', to: 'b', sentMs: 0, receivedMs: 1 }]);
 });
 
-it.each(Object.keys(MESSAGES))('%s has a label, a purpose and its name in a .proto file', (name) => {
+it.each(Object.keys(MESSAGES))('%s has a label, and its name in a .proto file', (name) => {
   const kind = MESSAGE_KINDS.find((known) => known === name)!;
-  expect(Object.keys(english)).toEqual(expect.arrayContaining([`wire.${kind}`, `wire.${kind}.for`]));
+  expect(kind, 'its entry in kinds.ts').toBeDefined();
   expect(labelOf({ kind, facts: {} })).not.toMatch(/[{}]|undefined|\?\?/);
   expect(readFileSync('proto/minichain/v1/peer.proto', 'utf8')).toMatch(
     new RegExp(`^    ${protoNameOf(kind)} \\w+ = \\d+;$`, 'm'),
   );
   expect(readFileSync(`proto/minichain/v1/${protoFileOf(kind)}`, 'utf8')).toContain(`message ${protoNameOf(kind)} {`);
+});
+
+it('a kind without texts is labelled with its name, and has no purpose', () => {
+  const kind = 'notTranslated' as RecordedKind;
+  expect(labelOf({ kind, facts: {} })).toBe('NotTranslated');
+  expect(labelOf({ kind, facts: { text: 'bonjour' } })).toBe('NotTranslated: bonjour');
+  expect(purposeOf(kind)).toBeUndefined();
+  expect(purposeOf('getPeers')).toMatch(/^Asks for addresses/);
 });
 
 it.each(Object.entries(RULE_FILES))('the rule %s is checked in %s', (code, file) => {

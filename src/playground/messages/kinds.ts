@@ -5,7 +5,7 @@ interface KindFacts {
   readonly isRoutine?: true;
 }
 
-/** Each kind also has a label and a purpose among the texts: `wire.KIND` and `wire.KIND.for`. */
+/** A kind may have the texts `wire.KIND`, which replaces its name as the label, and `wire.KIND.for`, its purpose. */
 const FACTS = {
   hello: { bitcoin: 'version' },
   proof: { bitcoin: 'verack' },

@@ -1,10 +1,11 @@
 import type { RecordedMessage } from '../../client/answers.js';
 import { contentsText } from '../../common/chain-words/contents-text.js';
 import { splitTotal } from '../../common/chain-words/contents.js';
-import { t } from '../../common/text/texts.js';
+import { t, type TextName } from '../../common/text/texts.js';
 import { ruleText } from '../cheats/rules.js';
 import { sortedNames } from './conversation.js';
 import { linksOf, type Fold } from './fold.js';
+import { protoNameOf, type RecordedKind } from './kinds.js';
 
 const MAX_QUOTED_CHARS = 30;
 const MAX_NAMED_PEERS = 2;
@@ -26,7 +27,18 @@ export function labelOf({ kind, facts }: Pick<RecordedMessage, 'kind' | 'facts'>
   if (kind === 'getHeaders' && facts.height === undefined) return t('wire.getHeaders.unknown');
   if (kind === 'votes' && n === 1)
     return t(result === 'commit' ? 'wire.votes.commit' : 'wire.votes.prepare', { height });
-  return t(`wire.${kind}`, { height, n, text });
+  return optionalText(`wire.${kind}`, { height, n, text }) ?? [protoNameOf(kind), text].filter(Boolean).join(': ');
+}
+
+/** Says what a kind of message is for, if the language files do. */
+export function purposeOf(kind: RecordedKind): string | undefined {
+  return optionalText(`wire.${kind}.for`);
+}
+
+function optionalText(name: string, values?: Parameters<typeof t>[1]): string | undefined {
+  const text = t(name as TextName, values);
+  // `t` returns the name of a text that does not exist.
+  return text === name ? undefined : text;
 }
 
 /** Like `labelOf`, for a fold. It says that nodes have connected only if their handshake has ended. */

@@ -5,7 +5,7 @@ import { Fact } from '../../../page/ui/fact.jsx';
 import { NodeName } from '../../../page/ui/node-badge.jsx';
 import type { Arrow } from '../conversation.js';
 import { KINDS, protoFileOf, protoNameOf } from '../kinds.js';
-import { labelOf } from '../labels.js';
+import { labelOf, purposeOf } from '../labels.js';
 
 interface Props {
   readonly arrow: Arrow;
@@ -18,6 +18,7 @@ interface Props {
 export function MessageDetails({ arrow, partner, onSelect, onClose }: Props): JSX.Element {
   const { kind, from, to, sentMs, receivedMs } = arrow;
   const name = protoNameOf(kind);
+  const purpose = purposeOf(kind);
   const { bitcoin } = KINDS[kind];
   const timeAt = (ms: number | undefined): string => (ms === undefined ? t('messages.notRecorded') : clockTime(ms));
   return (
@@ -38,7 +39,7 @@ export function MessageDetails({ arrow, partner, onSelect, onClose }: Props): JS
           </button>
         )}
       </p>
-      <p>{t(`wire.${kind}.for`)}</p>
+      {purpose !== undefined && <p>{purpose}</p>}
       {name !== undefined && (
         <Facts
           rows={[
