@@ -66,7 +66,7 @@ const TARGETS = {
     outputs: ['dist/bundle', 'dist/client/node.js', 'dist/swagger-ui'],
     // `nest build` does not remove stale output.
     removes: (name) => !['page', 'phones', 'auditor', 'tab'].includes(name),
-    commands: ['nest build', 'node scripts/bundle.mjs'],
+    commands: ['nest build --path tsconfig.build.json', 'node scripts/bundle.mjs'],
   },
   page: {
     title: 'the web page',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { HIDING_PREFIX, TOOLS } from './programs.js';
 
 /** Common programs that no test may use, because a minimal machine lacks them. */
-const OTHERS = ['make', 'pgrep', 'pkill', 'ps', 'python', 'wget'];
+const OTHERS = ['make', 'pgrep', 'pkill', 'python', 'wget'];
 
 /** Packages that every Debian installation has. */
 const ESSENTIAL = new Set(['bash', 'bsdutils', 'util-linux']);

@@ -43,6 +43,7 @@ export const TOOLS = {
   nginx: program('nginx', '/usr/sbin/nginx -v'),
   nsenter: { package: 'util-linux', check: 'nsenter --version' },
   openssl: program('openssl', 'openssl version'),
+  ps: { package: 'procps', check: 'ps -A -o pid,ppid' },
   python3: program('python3'),
   // Debian's Python packages work only with /usr/bin/python3, even if another Python is installed.
   'python3-cryptography': program('python3-cryptography', "/usr/bin/python3 -c 'import cryptography'"),
