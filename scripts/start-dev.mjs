@@ -5,6 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, statSync, watch } from 'node:fs';
 import { join, relative } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -16,6 +17,7 @@ const TAB = join(root, 'src/playground/tab');
 const PAGE = /^src\/(page|log\/page|playground\/(learn|\w+\/page)|consensus\/browser|common\/languages)\//;
 /** Saving a file causes several events, and a formatter or git may change many files. */
 const QUIET_MS = 150;
+const POLL_MS = 100;
 const WITH_IPC = ['inherit', 'inherit', 'inherit', 'ipc'];
 
 let isStopping = false;
@@ -57,7 +59,7 @@ async function buildAndRun(signal) {
   if (pageUrl !== undefined) {
     const env = { ...process.env, DEV_PAGE_URL: pageUrl };
     const cluster = run('minichain.mjs', ['cluster', ...process.argv.slice(2)], { stdio: WITH_IPC, env });
-    cluster.on('message', (firstNode) => page?.server.send(firstNode, () => undefined));
+    cluster.on('message', (firstNode) => page?.server.send(firstNode, () => void returnToLastChain(cluster, pageUrl)));
     void aborted.then(() => cluster.kill());
     const [status] = await once(cluster, 'exit');
     if (signal.aborted) return;
@@ -69,6 +71,33 @@ async function buildAndRun(signal) {
   // The repair may have been saved already.
   onEvent();
   await aborted;
+}
+
+/**
+ * A cluster always starts on its first chain, and only offers the one that was in use last. The requests go through
+ * Vite's server, which knows the first node's certificate.
+ */
+async function returnToLastChain(cluster, pageUrl) {
+  const isRunning = () => !cluster.killed && cluster.exitCode === null && cluster.signalCode === null;
+  let chains;
+  while (chains === undefined) {
+    await sleep(POLL_MS);
+    if (!isRunning()) return;
+    try {
+      const response = await fetch(`${pageUrl}/lab`);
+      // The lab is off, or needs a token.
+      if ([401, 404].includes(response.status)) return;
+      ({ chains } = await response.json());
+    } catch {
+      // The node is not up yet.
+    }
+  }
+  const last = chains.find(({ wasLast }) => wasLast);
+  if (last === undefined) return;
+  say(`returning to the chain ${last.name}`);
+  const response = await fetch(`${pageUrl}/lab/chains/${last.name}`, { method: 'POST' }).catch(() => undefined);
+  if (!response?.ok && isRunning())
+    say(`the nodes stay on their first chain: run \`./minichain lab chain ${last.name}\``);
 }
 
 /** Starts Vite's server. `url` resolves to undefined if it cannot start. */

@@ -183,6 +183,15 @@ describe('`npm run start:dev`', () => {
     expect(cluster.output).not.toContain('out of date');
   });
 
+  it('returns to the chain that it left', async () => {
+    expect((await cluster.command(1, 'lab', 'new-chain')).code).toBe(0);
+    const tip = await cluster.mine(1, 2);
+    appendFileSync(join(clone, 'src/node/node.ts'), '\n');
+    await waitFor('a restart', () => cluster.output.includes('returning to the chain lab-'));
+    await cluster.onChain(({ isFirst }) => !isFirst);
+    await cluster.agree(tip, 1, 2, 3);
+  });
+
   it('stops the server and the nodes at Ctrl-C', async () => {
     expect(await cluster.stop()).toBe(0);
     await expect(ask('/')).rejects.toThrow('ECONNREFUSED');
