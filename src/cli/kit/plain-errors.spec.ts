@@ -6,7 +6,7 @@ import { temporaryDirectory } from '../../../test/support/temp-dir.js';
 import * as loadChain from '../../node/core/chain/loading/load-chain.js';
 import * as nodeKey from '../../node/core/peers/protocol/node-key.js';
 import * as reindex from '../../node/maintenance/reindex.js';
-import * as backupFile from '../../node/base/storage/backup-file.js';
+import * as backupFile from '../../node/base/storage/backup/backup-file.js';
 import * as dataDir from '../../node/base/storage/data-dir.js';
 import * as storageErrors from '../../node/base/storage/storage-errors.js';
 import { CliError } from './exit.js';

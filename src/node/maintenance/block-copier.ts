@@ -3,7 +3,7 @@ import { ZERO_HASH, type Hash } from '../../consensus/codec.js';
 import { MAX_BLOCK_WEIGHT, weightOf } from '../../consensus/coins/check-coins.js';
 import { unlessRuleBroken } from '../../consensus/rule-error.js';
 import type { VerifiedBlock } from '../../consensus/verify-block.js';
-import type { FoundBlock } from '../base/storage/salvage.js';
+import type { FoundBlock } from '../base/storage/backup/salvage.js';
 import type { ChainService } from '../core/chain/chain.service.js';
 
 /** Most objects of a small batch die in V8's young generation, where they are collected soonest. */

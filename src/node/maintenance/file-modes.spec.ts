@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { easyParams as params, openChain } from '../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { backUp } from '../base/storage/backup.js';
-import { restore } from '../base/storage/restore.js';
+import { backUp } from '../base/storage/backup/backup.js';
+import { restore } from '../base/storage/backup/restore.js';
 import { reindex } from './reindex.js';
 
 it.skipIf(process.platform === 'win32')(

@@ -4,7 +4,7 @@ import type { CoinRules } from '../../consensus/coins/money.js';
 import { hash256 } from '../../consensus/hash.js';
 import { decodeHeader } from '../../consensus/header.js';
 import { difficultyOf } from '../../consensus/target.js';
-import { openToRead } from '../base/storage/backup.js';
+import { openToRead } from '../base/storage/backup/backup.js';
 import { loadCoinRules } from '../base/storage/coin-schema.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { hasDatabase } from '../base/storage/database-file.js';

@@ -15,10 +15,10 @@ import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { loadChain } from '../../core/chain/loading/load-chain.js';
 import { systemClock } from '../common/time/clock.js';
 import { reindex } from '../../maintenance/reindex.js';
-import { backUp } from './backup.js';
+import { backUp } from './backup/backup.js';
 import { DATABASE_FILE, NODE_KEY_FILE } from './data-files.js';
 import { openDatabase } from './database.js';
-import { restore } from './restore.js';
+import { restore } from './backup/restore.js';
 import { DatabaseDamagedError } from './storage-errors.js';
 
 interface Rig {

@@ -7,10 +7,10 @@ import { waitFor } from '../../../../test/support/wait.js';
 import { loadChain } from '../../core/chain/loading/load-chain.js';
 import { systemClock } from '../common/time/clock.js';
 import { reindex } from '../../maintenance/reindex.js';
-import { backUp } from './backup.js';
+import { backUp } from './backup/backup.js';
 import { FULL_SYNC } from './database-file.js';
 import { openDatabase } from './database.js';
-import { restore } from './restore.js';
+import { restore } from './backup/restore.js';
 
 /** State shared with the mocks: the pragmas of every connection that was opened, and the worker's message port. */
 const seen = vi.hoisted(() => ({

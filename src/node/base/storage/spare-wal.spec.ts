@@ -5,7 +5,7 @@ import { easyParams, silentLog } from '../../../../test/support/chain-builders.j
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { DATABASE_FILE } from './data-files.js';
 import { openSpareDatabase } from './database.js';
-import { restore } from './restore.js';
+import { restore } from './backup/restore.js';
 
 it('a database is not installed while a part of it is in its WAL', async () => {
   const dataDir = temporaryDirectory();

@@ -7,12 +7,12 @@ import { brokenRow, overwrittenPage } from '../../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { checkData } from '../../maintenance/check-data.js';
 import { reindex, type ReindexSummary } from '../../maintenance/reindex.js';
-import { backUp } from './backup.js';
-import { copyTables } from './copy-tables.js';
+import { backUp } from './backup/backup.js';
+import { copyTables } from './backup/copy-tables.js';
 import { DATABASE_FILE } from './data-files.js';
 import { Connection } from './database-file.js';
 import { openDatabase, type Database } from './database.js';
-import { restore } from './restore.js';
+import { restore } from './backup/restore.js';
 import { tableNames } from './table-schema.js';
 import { TABLES } from './tables.js';
 

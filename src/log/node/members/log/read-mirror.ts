@@ -6,7 +6,7 @@ import { ByteReader, encodeVarint } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
 import { TILE_WIDTH } from '../../../consensus/proofs/log/log-tree.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
-import { plainError } from '../../../../node/base/storage/backup-file.js';
+import { plainError } from '../../../../node/base/storage/backup/backup-file.js';
 import { formatTilePath } from './tile-path.js';
 
 /**

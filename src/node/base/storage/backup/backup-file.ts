@@ -1,15 +1,15 @@
 import { statSync } from 'node:fs';
-import { processUser } from '../../../common/process/process-user.js';
-import type { Hash } from '../../../consensus/codec.js';
-import type { CoinRules } from '../../../consensus/coins/money.js';
-import { paymentKind } from '../../../consensus/coins/payment.js';
-import { hash256 } from '../../../consensus/hash.js';
-import { loadCoinRules } from './coin-schema.js';
-import { Connection } from './database-file.js';
-import type { Database } from './database.js';
-import { checkSchema } from './storage-errors.js';
-import { findTableProblem, tableNames } from './table-schema.js';
-import { TABLES } from './tables.js';
+import { processUser } from '../../../../common/process/process-user.js';
+import type { Hash } from '../../../../consensus/codec.js';
+import type { CoinRules } from '../../../../consensus/coins/money.js';
+import { paymentKind } from '../../../../consensus/coins/payment.js';
+import { hash256 } from '../../../../consensus/hash.js';
+import { loadCoinRules } from '../coin-schema.js';
+import { Connection } from '../database-file.js';
+import type { Database } from '../database.js';
+import { checkSchema } from '../storage-errors.js';
+import { findTableProblem, tableNames } from '../table-schema.js';
+import { TABLES } from '../tables.js';
 
 /** A backup or restore failed for a reason that the user can fix, and nothing was changed. The message is one line. */
 export class BackupError extends Error {

@@ -1,8 +1,8 @@
 import Sqlite from 'better-sqlite3';
-import type { Database } from './database.js';
+import type { Database } from '../database.js';
 import { scanTable, tryRead, type Row, type ScanItem } from './read-corrupt.js';
-import { columnsOf, declaredTables, tableNames } from './table-schema.js';
-import { COIN_TABLES, TABLES, maintenanceOfKey, type Table } from './tables.js';
+import { columnsOf, declaredTables, tableNames } from '../table-schema.js';
+import { COIN_TABLES, TABLES, maintenanceOfKey, type Table } from '../tables.js';
 
 /** Rows of one table that should have been copied, but were unreadable or invalid. */
 export interface LostRows {

@@ -1,5 +1,5 @@
-import type { Database } from './database.js';
-import { SCRATCH_RANGES } from './tables.js';
+import type { Database } from '../database.js';
+import { SCRATCH_RANGES } from '../tables.js';
 
 /** Consecutive row ids, including both ends. */
 export interface IdRange {

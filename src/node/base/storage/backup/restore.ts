@@ -1,17 +1,17 @@
 import { accessSync, constants, createReadStream, createWriteStream, existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { renameDurably } from '../../../common/files/sync-file.js';
-import { VERSION } from '../../../common/version.js';
-import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../consensus/params.js';
+import { renameDurably } from '../../../../common/files/sync-file.js';
+import { VERSION } from '../../../../common/version.js';
+import { RULE_SET, ruleSetOf, type ConsensusParams, differsOnlyInFastBlocks } from '../../../../consensus/params.js';
 import { BackupError, checkBackupFile, plainError, type BackupSummary } from './backup-file.js';
-import { describeCoinDifference } from './coin-schema.js';
-import { createDatabaseFile, hasContent, hasDatabase, removeDatabaseFile } from './database-file.js';
-import { DATABASE_FILE } from './data-files.js';
-import { lockDirectory, prepareFiles } from './database.js';
-import { keepOwner } from './keep-owner.js';
-import { checkSelfContained } from './spare-wal.js';
-import { ONLY_COPY } from './storage-errors.js';
+import { describeCoinDifference } from '../coin-schema.js';
+import { createDatabaseFile, hasContent, hasDatabase, removeDatabaseFile } from '../database-file.js';
+import { DATABASE_FILE } from '../data-files.js';
+import { lockDirectory, prepareFiles } from '../database.js';
+import { keepOwner } from '../keep-owner.js';
+import { checkSelfContained } from '../spare-wal.js';
+import { ONLY_COPY } from '../storage-errors.js';
 
 interface RestoreOptions {
   readonly file: string;

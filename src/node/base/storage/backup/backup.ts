@@ -10,12 +10,12 @@ import {
   type Stats,
 } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { syncFile } from '../../../common/files/sync-file.js';
+import { syncFile } from '../../../../common/files/sync-file.js';
 import { BackupError, checkBackupFile, plainError, type BackupSummary } from './backup-file.js';
-import { Connection, createDatabaseFile, hasDatabase, removeDatabaseFile } from './database-file.js';
-import { DATABASE_FILE, DATA_FILES } from './data-files.js';
-import { openStoredText } from './stored-text.js';
-import { tableNames } from './table-schema.js';
+import { Connection, createDatabaseFile, hasDatabase, removeDatabaseFile } from '../database-file.js';
+import { DATABASE_FILE, DATA_FILES } from '../data-files.js';
+import { openStoredText } from '../stored-text.js';
+import { tableNames } from '../table-schema.js';
 
 /** Pages copied per step (4 MiB). Between steps the process can do other work, such as handling a signal. */
 const PAGES_PER_STEP = 1_024;

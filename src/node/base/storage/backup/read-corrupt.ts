@@ -1,5 +1,5 @@
 import Sqlite from 'better-sqlite3';
-import type { Database } from './database.js';
+import type { Database } from '../database.js';
 
 /**
  * A row as scanTable() reads it. Integers are bigints, so that they are written back without losing precision or

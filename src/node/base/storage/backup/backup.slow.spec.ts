@@ -21,17 +21,17 @@ import {
   mineChain,
   openChain,
   silentLog,
-} from '../../../../test/support/chain-builders.js';
-import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VERSION } from '../../../common/version.js';
-import { RULE_SET, createParams, paramsOfRules } from '../../../consensus/params.js';
+} from '../../../../../test/support/chain-builders.js';
+import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
+import { VERSION } from '../../../../common/version.js';
+import { RULE_SET, createParams, paramsOfRules } from '../../../../consensus/params.js';
 import { backUp } from './backup.js';
 import { BackupError } from './backup-file.js';
-import { DATABASE_FILE } from './data-files.js';
-import { openDatabase } from './database.js';
-import { SCHEMA } from './migrations.js';
+import { DATABASE_FILE } from '../data-files.js';
+import { openDatabase } from '../database.js';
+import { SCHEMA } from '../migrations.js';
 import { restore } from './restore.js';
-import { DataDirInUseError, DatabaseUnusableError } from './storage-errors.js';
+import { DataDirInUseError, DatabaseUnusableError } from '../storage-errors.js';
 
 const BLOCKS = 60;
 

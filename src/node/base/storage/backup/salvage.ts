@@ -1,16 +1,16 @@
 import { statSync } from 'node:fs';
-import { HASH_BYTES, ZERO_HASH, hashFromBytes, type Hash } from '../../../consensus/codec.js';
-import type { CoinRules } from '../../../consensus/coins/money.js';
-import { hash256 } from '../../../consensus/hash.js';
-import { HEADER_BYTES } from '../../../consensus/header.js';
-import { loadCoinRules } from './coin-schema.js';
+import { HASH_BYTES, ZERO_HASH, hashFromBytes, type Hash } from '../../../../consensus/codec.js';
+import type { CoinRules } from '../../../../consensus/coins/money.js';
+import { hash256 } from '../../../../consensus/hash.js';
+import { HEADER_BYTES } from '../../../../consensus/header.js';
+import { loadCoinRules } from '../coin-schema.js';
 import { copyTables, type CopyProgress, type CopyReport } from './copy-tables.js';
-import { Connection, limitCache } from './database-file.js';
+import { Connection, limitCache } from '../database-file.js';
 import type { IdRange, IdRanges } from './id-ranges.js';
-import { loadLostTip, type LostTip } from './lost-tip.js';
+import { loadLostTip, type LostTip } from '../lost-tip.js';
 import { isCorruption, tryRead } from './read-corrupt.js';
-import { checkSchema } from './storage-errors.js';
-import type { Database } from './database.js';
+import { checkSchema } from '../storage-errors.js';
+import type { Database } from '../database.js';
 
 /** A block as it was read from the database. The caller must validate it again. */
 export interface FoundBlock {
