@@ -1,5 +1,5 @@
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
-import { EMPTY_VOTES, MEMBER_KEY, MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
+import { EMPTY_VOTES, MEMBER_KEY, MEMBER_VOTES } from '../../src/node/base/log/member-files.js';
 import { DockerCluster } from '../support/docker-cluster.js';
 import { HardenedContainer, runToEnd } from '../support/docker-container.js';
 import { keyFileOf, testKey } from '../support/signing.js';

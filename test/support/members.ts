@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publicKeyLine } from '../../src/consensus/ssh-signature.js';
-import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
+import { EMPTY_VOTES, MEMBER_VOTES } from '../../src/node/base/log/member-files.js';
 import type { SignedLog } from '../../src/log/node/members/log/signed-log.js';
 import { LogService } from '../../src/log/node/members/log/log.service.js';
 import type { Membership } from '../../src/log/node/members/membership/membership.js';

@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { MEMBER_VOTES } from '../../src/node/base/config/member-files.js';
+import { MEMBER_VOTES } from '../../src/node/base/log/member-files.js';
 import { SimDatabaseDisk, inodeOf } from './sim-database-disk.js';
 
 export const DISK_FAULTS = ['record: no space', 'record: sync fails', 'database: no space'] as const;

@@ -7,7 +7,7 @@ import { publicKeyLine } from '../../consensus/ssh-signature.js';
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { armourOf, keyFileOf, testKey } from '../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { MEMBER_VOTES } from '../../node/base/config/member-files.js';
+import { MEMBER_VOTES } from '../../node/base/log/member-files.js';
 
 const TEXT = 'It\u2019s M\u00fcller';
 

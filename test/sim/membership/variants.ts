@@ -1,7 +1,7 @@
 // Faults that a run adds to the usual edits, partitions, kills and forks.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { MEMBER_VOTES } from '../../../src/node/base/config/member-files.js';
+import { MEMBER_VOTES } from '../../../src/node/base/log/member-files.js';
 import type { Dialect } from '../../support/dialects.js';
 import { watchDisk } from '../disk-watch.js';
 import { restoreRecord, injectJunkVotes, splitTwins, troubleDisk } from '../member-troubles.js';

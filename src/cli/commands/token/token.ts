@@ -5,7 +5,7 @@ import { SCOPES, type Scope } from '../../../common/scope.js';
 import { loadConfig } from '../../../node/base/config/load-config.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
 import { readTokenWords, type NamedToken } from '../../../node/base/config/token-file.js';
-import { keyAccessWarning, memberKeysIn, tokenKeyProblem } from '../../../node/base/config/token-key.js';
+import { keyAccessWarning, memberKeysIn, tokenKeyProblem } from '../../../node/base/log/token-key.js';
 import { CliError, EXIT } from '../../kit/exit.js';
 import { plural, printable, table } from '../../kit/output/format.js';
 import type { Terminal } from '../../kit/output/terminal.js';

@@ -6,7 +6,7 @@ import { syncFile } from '../../../common/files/sync-file.js';
 import { publicKeyOf } from '../../../consensus/ed25519.js';
 import { readOwnKey } from '../../../consensus/private-key.js';
 import { privateKeyFile, publicKeyLine } from '../../../consensus/ssh-signature.js';
-import { EMPTY_VOTES, MEMBER_KEY, MEMBER_VOTES } from '../../../node/base/config/member-files.js';
+import { EMPTY_VOTES, MEMBER_KEY, MEMBER_VOTES } from '../../../node/base/log/member-files.js';
 import { keepOwner } from '../../../node/base/storage/keep-owner.js';
 import { CliError, EXIT } from '../../../cli/kit/exit.js';
 import { printable } from '../../../cli/kit/output/format.js';

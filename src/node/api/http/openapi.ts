@@ -6,7 +6,7 @@ import { VERSION } from '../../../common/version.js';
 import { isWrite } from '../../base/common/http/operation.js';
 import type { NodeConfig } from '../../base/config/node-config.js';
 import { needsToken } from '../../base/config/token-file.js';
-import { OTLP_CONTENT } from '../../base/common/http/otlp-response.js';
+import { OTLP_CONTENT } from '../../base/log/otlp-response.js';
 import { neededScope } from './access.js';
 import { LAST_EVENT_DOC, LAST_EVENT_HEADER } from './last-event.js';
 import { NDJSON_CONTENT, NDJSON_MEDIA_TYPE } from './ndjson.js';

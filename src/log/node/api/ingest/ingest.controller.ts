@@ -23,7 +23,7 @@ import {
 } from './ingest-schemas.js';
 import { IngestService } from './ingest.service.js';
 import { MAX_BODY_BYTES, MAX_RECORDS } from './limits.js';
-import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpSuccess } from '../../../../node/base/common/http/otlp-response.js';
+import { OTLP_CONTENT, OTLP_MEDIA_TYPES, otlpSuccess } from '../../../../node/base/log/otlp-response.js';
 
 const LIMITS = `All records are stored in order, or none is. A request may have ${MAX_RECORDS} records and, after gzip is undone, ${MAX_BODY_BYTES} bytes.`;
 

@@ -19,7 +19,7 @@ import type { Service } from '../../../../node/base/common/lifecycle.js';
 import type { Logger } from '../../../../node/base/common/logging/logger.js';
 import type { Random } from '../../../../node/base/common/random.js';
 import type { NodeConfig } from '../../../../node/base/config/node-config.js';
-import { missingFolderWarnings } from '../../../../node/base/config/private-dir.js';
+import { missingFolderWarnings } from '../../../../node/base/log/private-dir.js';
 import { ChainService } from '../../../../node/core/chain/chain.service.js';
 import { PrivateFolder } from './private-folder.js';
 

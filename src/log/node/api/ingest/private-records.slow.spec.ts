@@ -11,7 +11,7 @@ import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { identityOf, readPrivateEntry, readPrivateLine } from '../../../common/records/private-record.js';
 import { fingerprintOf } from '../../../../consensus/ssh-signature.js';
 import { DATABASE } from '../../../../node/base/common/injection-keys.js';
-import { checkPrivateDir } from '../../../../node/base/config/private-dir.js';
+import { checkPrivateDir } from '../../../../node/base/log/private-dir.js';
 import type { Database } from '../../../../node/base/storage/database.js';
 import { MAX_PRIVATE_BYTES } from './limits.js';
 

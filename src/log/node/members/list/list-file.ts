@@ -4,7 +4,7 @@ import { fileKeysOf, votersIn, type FileKey } from '../../../consensus/membershi
 import { isWellFormed } from '../../../consensus/membership/version.js';
 import type { SignerFile } from '../../../../consensus/proofs/allowed-signers.js';
 import { FileWatch } from '../../../../node/base/common/time/file-watch.js';
-import { readMemberList } from '../../../../node/base/config/member-files.js';
+import { readMemberList } from '../../../../node/base/log/member-files.js';
 import { ConfigError } from '../../../../node/base/config/node-config.js';
 
 const NO_LIST = 'needs exactly one voting key for each member of this network: check the names and `namespaces`';

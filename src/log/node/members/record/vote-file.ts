@@ -4,7 +4,7 @@ import { checkSync, replacePrivateFile } from '../../../../common/files/sync-fil
 import type { Hash } from '../../../../consensus/codec.js';
 import { MAX_ROUND, type VoteRecord } from '../../../consensus/membership/finality.js';
 import type { SignedVote } from '../../../consensus/membership/vote.js';
-import { EMPTY_VOTES } from '../../../../node/base/config/member-files.js';
+import { EMPTY_VOTES } from '../../../../node/base/log/member-files.js';
 import { ConfigError } from '../../../../node/base/config/node-config.js';
 import { whyUnreadable } from '../../../../node/base/config/wording.js';
 

@@ -8,10 +8,10 @@ import {
   type SignerFile,
 } from '../../../consensus/proofs/allowed-signers.js';
 import { ProofError } from '../../../consensus/proofs/proof-error.js';
-import { readWitnessKey } from './key-files.js';
-import type { MembersSection, NodeConfig } from './node-config.js';
-import { DEFAULT_NETWORK } from './schema.js';
-import { whyUnreadable } from './wording.js';
+import { readWitnessKey } from './witness-key.js';
+import type { MembersSection, NodeConfig } from '../config/node-config.js';
+import { DEFAULT_NETWORK } from '../config/schema.js';
+import { whyUnreadable } from '../config/wording.js';
 
 /** File names in `members.folder`: the key that this node votes with, and the record of its votes. */
 export const MEMBER_KEY = 'key';

@@ -5,9 +5,9 @@ import { whyOpenToOthers } from '../../../common/files/private-file.js';
 import { readOwnKey, type OwnKey } from '../../../consensus/private-key.js';
 import { plainText } from '../../../consensus/proofs/plain-text.js';
 import { fingerprintOf } from '../../../consensus/ssh-signature.js';
-import type { MembersSection } from './node-config.js';
-import type { NamedToken } from './token-file.js';
-import { whyUnreadable } from './wording.js';
+import type { MembersSection } from '../config/node-config.js';
+import type { NamedToken } from '../config/token-file.js';
+import { whyUnreadable } from '../config/wording.js';
 
 const MAX_KEY_BYTES = 65_536;
 /** ProtectHome and PrivateTmp in the systemd unit hide these folders, whatever their permissions. */

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { whyOpenToOthers } from '../../../common/files/private-file.js';
 import { readOwnKey, type OwnKey } from '../../../consensus/private-key.js';
-import { DEFAULT_NETWORK } from './schema.js';
-import { whyUnreadable } from './wording.js';
+import { DEFAULT_NETWORK } from '../config/schema.js';
+import { whyUnreadable } from '../config/wording.js';
 
 /**
  * A path setting longer than this is probably a private key that was pasted in place of its path, so it must not be

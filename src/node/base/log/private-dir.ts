@@ -1,7 +1,7 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
-import { ConfigError, type NodeConfig } from './node-config.js';
-import { readTokenFile } from './token-file.js';
+import { ConfigError, type NodeConfig } from '../config/node-config.js';
+import { readTokenFile } from '../config/token-file.js';
 
 /** @throws ConfigError */
 export function checkPrivateDir(privateDir: string | undefined, dataDir: string): void {
