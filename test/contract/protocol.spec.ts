@@ -12,7 +12,7 @@ import { MAX_PENDING_WEIGHT, type Refusal } from '../../src/node/core/coins/pend
 import { peerResultOf } from '../../src/node/core/mempool/payments/pool-payments.js';
 import { ADDRESSES, FAILED_HANDSHAKES, RARE_MESSAGES } from '../../src/node/core/peers/defence/allowances.js';
 import { BAN_SCORE } from '../../src/node/core/peers/defence/scoring.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
+import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
 import { readHello } from '../../src/node/core/peers/protocol/hello.js';
 import { MESSAGES, decodeMessage, encodeMessage, type BodyOf } from '../../src/node/core/peers/protocol/messages.js';
 import { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
@@ -68,7 +68,7 @@ describe('the requests', () => {
     const timed = tableOf('Requests and responses').filter(([, , time]) => time !== '');
     expect(Object.fromEntries(timed.map(([request, , time]) => [request, numberIn(time)]))).toEqual({
       Ping: defaultOf('heartbeat_seconds'),
-      GetHeaders: seconds('FIRST_TIMEOUT_MS', 'sync/sync-queue.ts'),
+      GetHeaders: seconds('FIRST_TIMEOUT_MS', 'sync/peer-chooser.ts'),
       GetBlocks: seconds('FIRST_TIMEOUT_MS', 'sync/request-tuner.ts'),
       NewBlock: seconds('VERDICT_TIMEOUT_MS', 'block-announcer.ts'),
       GetPeers: seconds('RESPONSE_TIMEOUT_MS', 'discovery.ts'),
@@ -77,7 +77,7 @@ describe('the requests', () => {
     });
     const section = sectionOf('Requests and responses');
     expect(section.match(/(?<=From )\d+(?= s on)/g)?.map(Number)).toEqual([
-      seconds('STALLING_MS', 'sync/sync.ts'),
+      seconds('STALLING_MS', 'sync/sync-scheduler.ts'),
       seconds('STALLING_MS', 'sync/block-download.ts'),
     ]);
     expect(section).toContain(`up to ${constant('MAX_ANSWER_MS') / 1_000} s`);

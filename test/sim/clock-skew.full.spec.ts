@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Sync } from '../../src/node/core/peers/sync/sync.js';
+import { Sync } from '../../src/node/core/peers/sync/sync-scheduler.js';
 import type { Node } from '../../src/node/node.js';
 import { MemoryNetwork } from '../support/memory-network.js';
 import { SeededRandom, chooseSeed } from '../support/seeded-random.js';

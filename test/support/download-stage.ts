@@ -3,7 +3,7 @@ import type { Block } from '../../src/consensus/block.js';
 import { BlockDownload, type DownloadResult } from '../../src/node/core/peers/sync/block-download.js';
 import type { Body } from '../../src/node/core/peers/protocol/messages.js';
 import { Penalties } from '../../src/node/core/peers/defence/penalties.js';
-import { CatchingUp } from '../../src/node/core/peers/sync/catching-up.js';
+import { CatchingUp } from '../../src/node/core/peers/sync/mining-pause.js';
 import { RequestTuner } from '../../src/node/core/peers/sync/request-tuner.js';
 import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { decodeHashes } from '../../src/node/core/peers/protocol/wire.js';

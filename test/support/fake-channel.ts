@@ -2,7 +2,7 @@ import type { Channel, ChannelEvents } from '../../src/node/core/peers/sessions/
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import type { SelfIdentity } from '../../src/node/core/peers/protocol/hello.js';
 import { decodeMessage, encodeMessage, type Body } from '../../src/node/core/peers/protocol/messages.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
+import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
 
 /** A channel without a real peer. The test inspects the sent messages and plays both the peer and the transport. */
 export class FakeChannel implements Channel {

@@ -6,7 +6,7 @@ import type { ConsensusParams } from '../../src/consensus/params.js';
 import { GrpcDialer } from '../../src/node/core/peers/grpc/grpc-dialer.js';
 import { PeerTrust } from '../../src/node/core/peers/grpc/peer-trust.js';
 import type { BodyOf } from '../../src/node/core/peers/protocol/messages.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
+import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
 import { Session, type HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { silentLog } from './chain-builders.js';
 import { identityOf, keyOf } from './test-identity.js';

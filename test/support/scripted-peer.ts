@@ -7,7 +7,7 @@ import { serveHeaders } from '../../src/node/core/peers/header-sync.js';
 import type { Body, BodyCase, BodyOf, WireError } from '../../src/node/core/peers/protocol/messages.js';
 import { Peer } from '../../src/node/core/peers/peer.js';
 import type { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake.js';
+import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
 import { Allowances } from '../../src/node/core/peers/defence/allowances.js';
 import { PeerBudgets } from '../../src/node/core/peers/defence/budget.js';
 import { serveBlocks } from '../../src/node/core/peers/block-transfer/serve-blocks.js';

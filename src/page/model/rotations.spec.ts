@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ROTATED } from '../../node/core/peers/connections/slot-policy.js';
+import { ROTATED } from '../../node/core/peers/connections/slot-allocator.js';
 import { noteRotation, rotation } from './rotations.js';
 
 it('shows a rotated link once and for a while, and no link that ended for another reason', () => {

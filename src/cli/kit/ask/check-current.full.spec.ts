@@ -6,7 +6,7 @@ import { isolateWalletTurns } from '../../../../test/support/wallet-turns.js';
 import { MinichainClient } from '../../../client/minichain-client.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { Peer } from '../../../node/core/peers/peer.js';
-import { Lag } from '../../../node/core/peers/sync/lag.js';
+import { Lag } from '../../../node/core/peers/sync/lag-detector.js';
 import { EXIT } from '../exit.js';
 
 isolateWalletTurns();

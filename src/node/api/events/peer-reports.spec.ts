@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { VirtualClock } from '../../../../test/support/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
 import type { PeersEventMap } from '../../core/peers/peers.events.js';
-import type { SyncStatus } from '../../core/peers/sync/sync.js';
+import type { SyncStatus } from '../../core/peers/sync/sync-scheduler.js';
 import type { EmittedEvent } from './event-feed.js';
 import { feedEventSchema } from './event-schemas.js';
 import { PeerReports } from './peer-reports.js';

@@ -17,7 +17,7 @@ import type { Verdict } from './protocol/announcement.js';
 import type { Body } from './protocol/messages.js';
 import { encodeTip } from './protocol/wire.js';
 import { BlockReports } from './reports/block-reports.js';
-import { CatchingUp } from './sync/catching-up.js';
+import { CatchingUp } from './sync/mining-pause.js';
 
 /**
  * If more blocks than this are connected together, only the tip is announced. Peers that lack the rest request headers.

@@ -15,7 +15,7 @@ import { Penalties } from './defence/penalties.js';
 import type { Peer } from './peer.js';
 import { ACCEPTED, DUPLICATE, ORPHAN, REJECTED, type Announcement, type Verdict } from './protocol/announcement.js';
 import { BlockReports } from './reports/block-reports.js';
-import { Sync } from './sync/sync.js';
+import { Sync } from './sync/sync-scheduler.js';
 
 @Injectable()
 export class BlockReceiver {

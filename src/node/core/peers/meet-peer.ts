@@ -3,7 +3,7 @@
 import { Injectable } from '@nestjs/common';
 import { ChainService } from '../chain/chain.service.js';
 import { Heartbeat } from './connections/heartbeat.js';
-import { Openings } from './connections/openings.js';
+import { Openings } from './connections/pending-sessions.js';
 import { Penalties } from './defence/penalties.js';
 import { Discovery } from './discovery.js';
 import { EntryRelay } from './entry-relay.js';
@@ -13,7 +13,7 @@ import type { Peer } from './peer.js';
 import { PeersEvents } from './peers.events.js';
 import type { Channel } from './sessions/channel.js';
 import { BlockRepair } from './sync/block-repair.js';
-import { Sync } from './sync/sync.js';
+import { Sync } from './sync/sync-scheduler.js';
 
 @Injectable()
 export class MeetPeer {

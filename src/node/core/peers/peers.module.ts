@@ -15,15 +15,15 @@ import { BlockOrder } from './block-transfer/block-order.js';
 import { CatchUp } from './catch-up.js';
 import { BlockRebuilder } from './compact-blocks/block-rebuild.js';
 import { CompactBlocks } from './compact-blocks/compact-blocks.js';
-import { Acceptance } from './connections/acceptance.js';
+import { Acceptance } from './connections/newcomer-checks.js';
 import { Connections } from './connections/connections.js';
 import { Dialling } from './connections/dialling.js';
 import { Heartbeat } from './connections/heartbeat.js';
-import { LinkRefusals } from './connections/link-refusals.js';
-import { Openings } from './connections/openings.js';
+import { LinkRefusals } from './connections/cut-links.js';
+import { Openings } from './connections/pending-sessions.js';
 import { OwnIdentity } from './connections/own-identity.js';
-import { SlotPolicy } from './connections/slot-policy.js';
-import { TurnedAway } from './connections/turned-away.js';
+import { SlotPolicy } from './connections/slot-allocator.js';
+import { TurnedAway } from './connections/limit-advice.js';
 import { LocalHosts } from './defence/local-hosts.js';
 import { Penalties } from './defence/penalties.js';
 import { Scoring } from './defence/scoring.js';
@@ -52,9 +52,9 @@ import { PeerControls } from './rest/peer-controls.js';
 import { PeerViews } from './rest/peer-view.js';
 import { PeersController } from './rest/peers.controller.js';
 import { BlockRepair } from './sync/block-repair.js';
-import { CatchingUp } from './sync/catching-up.js';
-import { Lag } from './sync/lag.js';
-import { Sync } from './sync/sync.js';
+import { CatchingUp } from './sync/mining-pause.js';
+import { Lag } from './sync/lag-detector.js';
+import { Sync } from './sync/sync-scheduler.js';
 
 @Module({
   imports: [ChainModule, MempoolModule],

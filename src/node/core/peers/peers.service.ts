@@ -10,7 +10,7 @@ import { BlockReceiver } from './block-receiver.js';
 import { BlockOrder } from './block-transfer/block-order.js';
 import { Connections } from './connections/connections.js';
 import { Dialling } from './connections/dialling.js';
-import { Openings } from './connections/openings.js';
+import { Openings } from './connections/pending-sessions.js';
 import { OwnIdentity } from './connections/own-identity.js';
 import { EntryRelay } from './entry-relay.js';
 import { ExtensionSlot, type ExtensionHost, type PeerExtension } from './extension/peer-extension.js';
@@ -27,9 +27,9 @@ import { PeerViews, type PeerView, type PeersSummary } from './rest/peer-view.js
 import type { Channel } from './sessions/channel.js';
 import type { Session } from './sessions/session.js';
 import { BlockRepair } from './sync/block-repair.js';
-import { CatchingUp } from './sync/catching-up.js';
-import { Lag, type LagStatus } from './sync/lag.js';
-import { Sync, type SyncStatus } from './sync/sync.js';
+import { CatchingUp } from './sync/mining-pause.js';
+import { Lag, type LagStatus } from './sync/lag-detector.js';
+import { Sync, type SyncStatus } from './sync/sync-scheduler.js';
 
 @Injectable()
 export class PeersService implements Service {

@@ -20,10 +20,10 @@ import { FirstLinks } from '../reports/first-links.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { SeenCache } from '../sessions/seen-cache.js';
 import type { Session } from '../sessions/session.js';
-import { KEY_IN_USE, type ValidHello, reasonForLog } from './acceptance.js';
-import { BANNED_BY_PEER, BENIGN_REASONS, SHUTTING_DOWN } from './opening-reports.js';
+import { KEY_IN_USE, type ValidHello, reasonForLog } from './newcomer-checks.js';
+import { BANNED_BY_PEER, BENIGN_REASONS, SHUTTING_DOWN } from './handshake-log.js';
 import { OwnIdentity } from './own-identity.js';
-import { ROTATED } from './slot-policy.js';
+import { ROTATED } from './slot-allocator.js';
 
 /**
  * A session must last this long to reset its address's back-off. Otherwise a peer that keeps dropping us would be

@@ -12,9 +12,9 @@ import { MeetPeer } from '../meet-peer.js';
 import { PeerTable } from '../peer-table.js';
 import { hostOf } from '../protocol/address.js';
 import { DIALER, type Dialer } from '../sessions/channel.js';
-import { LinkRefusals } from './link-refusals.js';
-import { Openings } from './openings.js';
-import { SlotPolicy } from './slot-policy.js';
+import { LinkRefusals } from './cut-links.js';
+import { Openings } from './pending-sessions.js';
+import { SlotPolicy } from './slot-allocator.js';
 
 const DIAL_CHECK_MS = 250;
 /**

@@ -5,7 +5,7 @@ import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { PeerStore } from '../address-book/peer.store.js';
 import { Dialling } from '../connections/dialling.js';
-import { LinkRefusals, type Refuser } from '../connections/link-refusals.js';
+import { LinkRefusals, type Refuser } from '../connections/cut-links.js';
 import { Scoring, type Ban } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import { linkRefusal } from '../protocol/farewell.js';

@@ -4,7 +4,7 @@ import { ChainService } from '../../chain/chain.service.js';
 import { viewWork } from '../../chain/rest/block-view.js';
 import type { KnownAddress } from '../address-book/book-entry.js';
 import { PeerBook } from '../address-book/peer-book.js';
-import { LinkRefusals } from '../connections/link-refusals.js';
+import { LinkRefusals } from '../connections/cut-links.js';
 import { banProblemOf, describeBan } from '../defence/ban-texts.js';
 import { Scoring } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
@@ -12,8 +12,8 @@ import type { Peer } from '../peer.js';
 import { hostOf } from '../protocol/address.js';
 import { isKeyId, type KeyId } from '../protocol/node-key.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
-import { TurnedAway } from '../connections/turned-away.js';
-import { Sync } from '../sync/sync.js';
+import { TurnedAway } from '../connections/limit-advice.js';
+import { Sync } from '../sync/sync-scheduler.js';
 import type { BanningPeer } from './peers-schemas.js';
 
 /** An item of GET /peers: a connected node, a known address, or a refused node. */

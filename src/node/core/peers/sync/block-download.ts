@@ -10,7 +10,7 @@ import { failureOf } from '../sessions/failure.js';
 import type { LinkWatch } from '../sessions/link-watch.js';
 import { BlockConnector } from './block-connector.js';
 import { BlockWindow, type BlockRequest } from './block-window.js';
-import type { CatchingUp } from './catching-up.js';
+import type { CatchingUp } from './mining-pause.js';
 import type { RequestTuner } from './request-tuner.js';
 
 const REQUESTS_PER_PEER = 2;

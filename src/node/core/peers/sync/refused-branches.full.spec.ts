@@ -31,7 +31,7 @@ import { PeerStore } from '../address-book/peer.store.js';
 import { LocalHosts } from '../defence/local-hosts.js';
 import { Scoring } from '../defence/scoring.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { Sync } from './sync.js';
+import { Sync } from './sync-scheduler.js';
 import { LIMITS, decodeTip, encodeTip } from '../protocol/wire.js';
 
 const MINUTE_MS = 60_000;

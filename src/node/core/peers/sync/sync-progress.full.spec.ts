@@ -15,8 +15,8 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import type { Body } from '../protocol/messages.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { PeersEvents } from '../peers.events.js';
-import { CatchingUp } from './catching-up.js';
-import { Sync } from './sync.js';
+import { CatchingUp } from './mining-pause.js';
+import { Sync } from './sync-scheduler.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 import { decodeBlock } from '../../../../consensus/block.js';
 

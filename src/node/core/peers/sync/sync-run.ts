@@ -10,9 +10,9 @@ import type { ExtensionSlot } from '../extension/peer-extension.js';
 import type { HeaderBranch } from '../header-sync.js';
 import type { Peer } from '../peer.js';
 import { BlockDownload, type DownloadResult, type StopReason } from './block-download.js';
-import type { CatchingUp } from './catching-up.js';
+import type { CatchingUp } from './mining-pause.js';
 import type { HeaderLimits } from './header-limits.js';
-import type { Lag } from './lag.js';
+import type { Lag } from './lag-detector.js';
 import type { RequestTuner } from './request-tuner.js';
 
 const LOG_EVERY_MS = 5_000;

@@ -19,9 +19,9 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createBlock } from '../../../../consensus/block.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { PeersEvents, type SyncState } from '../peers.events.js';
-import { CatchingUp } from './catching-up.js';
-import { MAX_FAILURES } from './sync-queue.js';
-import { Sync } from './sync.js';
+import { CatchingUp } from './mining-pause.js';
+import { MAX_FAILURES } from './peer-chooser.js';
+import { Sync } from './sync-scheduler.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 
 const LIE = { length: 1_000_000, chainWork: 2n ** 200n, hash: 'ab'.repeat(32) };

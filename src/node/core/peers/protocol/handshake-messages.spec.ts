@@ -3,7 +3,7 @@ import { genesisNode } from '../../../../../test/support/chain-builders.js';
 import { identityOf } from '../../../../../test/support/test-identity.js';
 import { createParams } from '../../../../consensus/params.js';
 import type { BodyOf } from './messages.js';
-import { Handshake } from './handshake.js';
+import { Handshake } from './handshake-messages.js';
 
 const genesis = genesisNode();
 const nonceOf = (byte: number): Buffer => Buffer.alloc(32, byte);

@@ -24,7 +24,7 @@ import {
   refusalKindOf,
   refusalOf,
 } from '../protocol/farewell.js';
-import { Handshake } from '../protocol/handshake.js';
+import { Handshake } from '../protocol/handshake-messages.js';
 import { NONCE_BYTES } from '../protocol/hello.js';
 import { encodeMessage, type BodyCase, type BodyOf } from '../protocol/messages.js';
 import { explainRefusal } from '../protocol/other-network.js';
@@ -34,13 +34,13 @@ import { PeersMetrics } from '../reports/peers.metrics.js';
 import { CHANNEL_WRAPPER, type Channel, type ChannelWrapper } from '../sessions/channel.js';
 import { OutgoingMemory } from '../sessions/outgoing-queue.js';
 import { Session } from '../sessions/session.js';
-import { Acceptance, type Rejection, type ValidHello } from './acceptance.js';
+import { Acceptance, type Rejection, type ValidHello } from './newcomer-checks.js';
 import { Connections } from './connections.js';
-import { OpeningReports, SHUTTING_DOWN } from './opening-reports.js';
-import { Opening, timeoutReason } from './opening.js';
+import { OpeningReports, SHUTTING_DOWN } from './handshake-log.js';
+import { Opening, timeoutReason } from './handshake.js';
 import { OwnIdentity } from './own-identity.js';
-import { NO_FREE_SLOT } from './slot-policy.js';
-import { TurnedAway } from './turned-away.js';
+import { NO_FREE_SLOT } from './slot-allocator.js';
+import { TurnedAway } from './limit-advice.js';
 
 /** Maximum number of inbound sessions that have not completed the handshake. */
 const MAX_ARRIVING = 64;

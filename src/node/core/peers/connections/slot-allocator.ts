@@ -15,7 +15,7 @@ import {
   inboundRangeCap,
   planEviction,
   reservedSlots,
-} from './slots.js';
+} from './slot-limits.js';
 
 /** Goodbye reason that a node sends to a newcomer when all its peer slots are taken. */
 export const NO_FREE_SLOT = 'no free slot';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { directionCap, planEviction, type SlotHolder } from './slots.js';
+import { directionCap, planEviction, type SlotHolder } from './slot-limits.js';
 
 const MINUTE_MS = 60_000;
 const NOW_MS = 100 * MINUTE_MS;

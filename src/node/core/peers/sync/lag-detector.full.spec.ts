@@ -15,10 +15,10 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { serveBlocks } from '../block-transfer/serve-blocks.js';
 import { decodeHashes } from '../protocol/wire.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { CatchingUp } from './catching-up.js';
-import { FIRST_SYNC_MS } from './first-sync.js';
-import { ALLOWANCE_MS, RESTORE_MS } from './lag.js';
-import { Sync } from './sync.js';
+import { CatchingUp } from './mining-pause.js';
+import { FIRST_SYNC_MS } from './startup-grace.js';
+import { ALLOWANCE_MS, RESTORE_MS } from './lag-detector.js';
+import { Sync } from './sync-scheduler.js';
 
 const CURRENT = { isBehind: false, mayBeBehind: false };
 const BEHIND = { isBehind: true, mayBeBehind: true };

@@ -3,7 +3,7 @@ import type { Clock } from '../../../base/common/time/clock.js';
 import type { LimitedLine, LogLimiter } from '../../../base/common/logging/log-limiter.js';
 import type { Logger } from '../../../base/common/logging/logger.js';
 import { READABLE_DETAILS } from '../../../base/common/logging/readable-log.js';
-import { KEY_IN_USE, SAME_NODE, reasonForLog } from './acceptance.js';
+import { KEY_IN_USE, SAME_NODE, reasonForLog } from './newcomer-checks.js';
 import { describeBan, summariseBan, termsOf } from '../defence/ban-texts.js';
 import type { Ban } from '../defence/scoring.js';
 import type { Peer, PeerIdentity } from '../peer.js';

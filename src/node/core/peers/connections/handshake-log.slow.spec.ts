@@ -10,7 +10,7 @@ import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
 import { readableLogger } from '../../../base/common/logging/logger.js';
 import { describeBan } from '../defence/ban-texts.js';
 import type { Session } from '../sessions/session.js';
-import { OpeningReports } from './opening-reports.js';
+import { OpeningReports } from './handshake-log.js';
 
 const MINUTE_MS = 60_000;
 const INFO = pino.levels.values['info']!;

@@ -16,12 +16,12 @@ import { PeersEvents, type SyncState } from '../peers.events.js';
 import { WireError } from '../protocol/messages.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { failureOf } from '../sessions/failure.js';
-import { CatchingUp } from './catching-up.js';
-import { FirstSync } from './first-sync.js';
+import { CatchingUp } from './mining-pause.js';
+import { FirstSync } from './startup-grace.js';
 import { HeaderLimits } from './header-limits.js';
-import { Lag, type LagStatus } from './lag.js';
+import { Lag, type LagStatus } from './lag-detector.js';
 import { RequestTuner } from './request-tuner.js';
-import { MAX_FAILURES, SyncQueue } from './sync-queue.js';
+import { MAX_FAILURES, SyncQueue } from './peer-chooser.js';
 import { SyncRun, type SyncResult } from './sync-run.js';
 import { UnbackedClaims } from './unbacked-claims.js';
 

@@ -10,7 +10,7 @@ import type { NodeConfig } from '../../../base/config/node-config.js';
 import { HostRanges } from '../address-book/host-ranges.js';
 import { MAX_PER_ADDRESS } from '../grpc-server/grpc-connections.js';
 import { TOO_MANY_HANDSHAKES, type LimitReports, type PeerLimit } from '../protocol/peer-limits.js';
-import { inboundHostCap, inboundRangeCap } from './slots.js';
+import { inboundHostCap, inboundRangeCap } from './slot-limits.js';
 
 /** A node that was turned away dials again every few seconds, so the log repeats a line only after this long. */
 const REMIND_MS = 60 * 60_000;

@@ -3,7 +3,7 @@
 //
 // For the same reason, the node has only one allowance of time for all peers and branches. The allowance runs down while
 // the node waits for a heavier chain, and only delivered blocks add to it, so new headers or keys do not renew it. The
-// first sync has a fixed time of its own (first-sync.ts).
+// first sync has a fixed time of its own (startup-grace.ts).
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';

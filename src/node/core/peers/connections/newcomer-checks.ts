@@ -11,10 +11,10 @@ import type { BodyOf } from '../protocol/messages.js';
 import type { PeerTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
 import { Heartbeat } from './heartbeat.js';
-import { LinkRefusals } from './link-refusals.js';
-import type { Opening } from './opening.js';
+import { LinkRefusals } from './cut-links.js';
+import type { Opening } from './handshake.js';
 import { OwnIdentity } from './own-identity.js';
-import { SlotPolicy } from './slot-policy.js';
+import { SlotPolicy } from './slot-allocator.js';
 
 /**
  * Goodbye reason for a session with ourselves. A node that listens on all interfaces learns its own address from peers

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import type { Ban } from '../defence/scoring.js';
 import type { Peer } from '../peer.js';
 import type { Farewell } from '../protocol/farewell.js';
-import type { Handshake } from '../protocol/handshake.js';
+import type { Handshake } from '../protocol/handshake-messages.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { OwnTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
