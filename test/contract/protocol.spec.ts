@@ -12,7 +12,7 @@ import { MAX_PENDING_WEIGHT, type Refusal } from '../../src/node/core/coins/pend
 import { peerResultOf } from '../../src/node/core/mempool/payments/pool-payments.js';
 import { ADDRESSES, FAILED_HANDSHAKES, RARE_MESSAGES } from '../../src/node/core/peers/defence/allowances.js';
 import { BAN_SCORE } from '../../src/node/core/peers/defence/scoring.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
+import { HandshakeMessages } from '../../src/node/core/peers/protocol/handshake-messages.js';
 import { readHello } from '../../src/node/core/peers/protocol/hello.js';
 import { MESSAGES, decodeMessage, encodeMessage, type BodyOf } from '../../src/node/core/peers/protocol/messages.js';
 import { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
@@ -212,7 +212,7 @@ describe('the worked examples', () => {
     const key = NodeKey.fromSeed(Buffer.alloc(32, seedByte, 'hex'));
     const { nonce, instanceNonce } = helloOf(nodeId);
     const self = { nodeId, key, instanceNonce, advertisedAddress: '', userAgent: '', features: [] };
-    const handshake = new Handshake(self, genesis, direction, nonce);
+    const handshake = new HandshakeMessages(self, genesis, direction, nonce);
     const hello = encodeMessage({ id: 0, inReplyTo: 0, body: { $case: 'hello', value: handshake.hello(genesis) } });
     expect(bytesOf(`${nodeId}'s Hello`)).toEqual(Buffer.from(hello));
     expect(readHello(helloOf(nodeId), params, 'host').kind).toBe('accepted');

@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Sync } from '../../src/node/core/peers/sync/sync-scheduler.js';
+import { SyncScheduler } from '../../src/node/core/peers/sync/sync-scheduler.js';
 import type { Node } from '../../src/node/node.js';
 import { MemoryNetwork } from '../support/memory-network.js';
 import { SeededRandom, chooseSeed } from '../support/seeded-random.js';
@@ -201,7 +201,7 @@ describe('a node whose clock is wrong', () => {
 
     it('backs off when it requests blocks that it cannot accept yet', async () => {
       await mine('n1', 1);
-      const sync = member('n4').node.app.get(Sync);
+      const sync = member('n4').node.app.get(SyncScheduler);
       const before = sync.failedRuns;
       await clock.advance(10 * 60_000);
       const runs = sync.failedRuns - before;

@@ -3,7 +3,7 @@ import type { Block } from '../../src/consensus/block.js';
 import { BlockDownload, type DownloadResult } from '../../src/node/core/peers/sync/block-download.js';
 import type { Body } from '../../src/node/core/peers/protocol/messages.js';
 import { Penalties } from '../../src/node/core/peers/defence/penalties.js';
-import { CatchingUp } from '../../src/node/core/peers/sync/mining-pause.js';
+import { MiningPause } from '../../src/node/core/peers/sync/mining-pause.js';
 import { RequestTuner } from '../../src/node/core/peers/sync/request-tuner.js';
 import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { decodeHashes } from '../../src/node/core/peers/protocol/wire.js';
@@ -27,7 +27,7 @@ export class DownloadStage {
   readonly links: PeerLink[] = [];
   /** The peers that the download reported as misbehaving, as "<name> <code>" strings. */
   readonly blamed: string[] = [];
-  readonly #pauses = new Map<BlockDownload, CatchingUp>();
+  readonly #pauses = new Map<BlockDownload, MiningPause>();
 
   /** Mines blocks on our genesis block, and returns them with the BlockNodes that header sync would produce. */
   readonly mine = (
@@ -69,18 +69,18 @@ export class DownloadStage {
       peers,
       blame: (peer, { code }) => void this.blamed.push(`${peer.nodeId} ${code}`),
     });
-    const [catchingUp, penalties] = [wiring.get(CatchingUp), wiring.get(Penalties)];
+    const [pause, penalties] = [wiring.get(MiningPause), wiring.get(Penalties)];
     const download = new BlockDownload({
       branch,
       chain,
       clock,
       tuner,
-      catchingUp,
+      pause,
       penalties,
       sources: peers,
       progress: () => {},
     });
-    this.#pauses.set(download, catchingUp);
+    this.#pauses.set(download, pause);
     return download;
   };
   readonly finish = async (download: BlockDownload): Promise<DownloadResult | Error> => {
@@ -90,7 +90,7 @@ export class DownloadStage {
       (error: Error) => (result = error),
     );
     await this.clock.until('the download is over', () => result !== undefined, 600_000);
-    // In a node, Sync does this at the end of each run.
+    // In a node, SyncScheduler does this at the end of each run.
     this.#pauses.get(download)?.end();
     return result!;
   };

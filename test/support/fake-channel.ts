@@ -2,7 +2,7 @@ import type { Channel, ChannelEvents } from '../../src/node/core/peers/sessions/
 import type { BlockNode } from '../../src/consensus/block-tree.js';
 import type { SelfIdentity } from '../../src/node/core/peers/protocol/hello.js';
 import { decodeMessage, encodeMessage, type Body } from '../../src/node/core/peers/protocol/messages.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
+import { HandshakeMessages } from '../../src/node/core/peers/protocol/handshake-messages.js';
 
 /** A channel without a real peer. The test inspects the sent messages and plays both the peer and the transport. */
 export class FakeChannel implements Channel {
@@ -47,7 +47,7 @@ export class FakeChannel implements Channel {
 
   /** Plays a dialling peer's handshake: sends Hello, and then the Proof if the node has sent its own Hello. */
   greet(self: SelfIdentity, genesis: BlockNode): void {
-    const handshake = new Handshake(self, genesis, 'outbound', Buffer.alloc(32, 7));
+    const handshake = new HandshakeMessages(self, genesis, 'outbound', Buffer.alloc(32, 7));
     this.deliver({ $case: 'hello', value: handshake.hello(genesis) });
     const theirs = this.sent.findLast(({ body }) => body.$case === 'hello')?.body;
     if (theirs?.$case !== 'hello') return;

@@ -6,7 +6,7 @@ import type { ConsensusParams } from '../../src/consensus/params.js';
 import { GrpcDialer } from '../../src/node/core/peers/grpc/grpc-dialer.js';
 import { PeerTrust } from '../../src/node/core/peers/grpc/peer-trust.js';
 import type { BodyOf } from '../../src/node/core/peers/protocol/messages.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
+import { HandshakeMessages } from '../../src/node/core/peers/protocol/handshake-messages.js';
 import { Session, type HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { silentLog } from './chain-builders.js';
 import { identityOf, keyOf } from './test-identity.js';
@@ -62,7 +62,7 @@ export async function connectGrpcPeer(
   session.open();
   const genesis = linkHeader(params.genesis.hash, params.genesis.header, undefined);
   const self = identityOf(nodeId, { key, instanceNonce: BigInt(Math.floor(Math.random() * 2 ** 48)) });
-  const handshake = new Handshake(self, genesis, 'outbound', randomBytes(32));
+  const handshake = new HandshakeMessages(self, genesis, 'outbound', randomBytes(32));
   session.notify({ $case: 'hello', value: handshake.hello(genesis) });
   const theirs = await waitFor('the node says Hello or closes', () => hello ?? closed);
   if (typeof theirs === 'string') throw new Error(`turned away: ${theirs}`);

@@ -7,7 +7,7 @@ import { serveHeaders } from '../../src/node/core/peers/header-sync.js';
 import type { Body, BodyCase, BodyOf, WireError } from '../../src/node/core/peers/protocol/messages.js';
 import { Peer } from '../../src/node/core/peers/peer.js';
 import type { NodeKey } from '../../src/node/core/peers/protocol/node-key.js';
-import { Handshake } from '../../src/node/core/peers/protocol/handshake-messages.js';
+import { HandshakeMessages } from '../../src/node/core/peers/protocol/handshake-messages.js';
 import { Allowances } from '../../src/node/core/peers/defence/allowances.js';
 import { PeerBudgets } from '../../src/node/core/peers/defence/budget.js';
 import { serveBlocks } from '../../src/node/core/peers/block-transfer/serve-blocks.js';
@@ -37,7 +37,7 @@ export class ScriptedPeer {
   ours: BodyOf<'hello'> | undefined;
   proof: BodyOf<'proof'> | undefined;
   #direction: 'inbound' | 'outbound' = 'inbound';
-  #handshake: Handshake | undefined;
+  #handshake: HandshakeMessages | undefined;
   #theirs: BodyOf<'hello'> | undefined;
 
   constructor(
@@ -104,7 +104,7 @@ export class ScriptedPeer {
       nodeId: change.nodeId ?? honest.nodeId,
       instanceNonce: change.instanceNonce ?? honest.instanceNonce,
     };
-    const handshake = new Handshake(self, genesis, this.#direction, this.net.random.bytes(32));
+    const handshake = new HandshakeMessages(self, genesis, this.#direction, this.net.random.bytes(32));
     this.ours = { ...handshake.hello(tip), ...change };
     this.session.notify({ $case: 'hello', value: this.ours });
     if (this.#handshake !== undefined) return;

@@ -8,7 +8,7 @@ import { walletKeyOf } from '../../client/payments/wallets.js';
 import { addTexts, t } from '../../common/text/texts.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
 import type { Peer } from '../../node/core/peers/peer.js';
-import { Lag } from '../../node/core/peers/sync/lag-detector.js';
+import { LagDetector as Lag } from '../../node/core/peers/sync/lag-detector.js';
 import { readLanguage } from '../language/language-folder.js';
 import { csvOf } from '../../log/page/reader/history-files.js';
 import { noteChange } from '../model/changes.js';

@@ -6,7 +6,7 @@ import { isolateWalletTurns } from '../../../../test/support/wallet-turns.js';
 import { MinichainClient } from '../../../client/minichain-client.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';
 import type { Peer } from '../../../node/core/peers/peer.js';
-import { Lag } from '../../../node/core/peers/sync/lag-detector.js';
+import { LagDetector } from '../../../node/core/peers/sync/lag-detector.js';
 import { EXIT } from '../exit.js';
 
 isolateWalletTurns();
@@ -29,7 +29,7 @@ beforeEach(async () => {
   await run(argvOf('mine 5 --to alice'));
   pending = (await client.submit('later')).id;
   const { tip } = rest.node.app.get(ChainService);
-  rest.node.app.get(Lag).shown({ key: 'withholder' } as Peer, tip.hash, mineChain(tip, 3).nodes.at(-1)!);
+  rest.node.app.get(LagDetector).shown({ key: 'withholder' } as Peer, tip.hash, mineChain(tip, 3).nodes.at(-1)!);
   return () => rest.close();
 });
 

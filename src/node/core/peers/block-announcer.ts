@@ -17,7 +17,7 @@ import type { Verdict } from './protocol/announcement.js';
 import type { Body } from './protocol/messages.js';
 import { encodeTip } from './protocol/wire.js';
 import { BlockReports } from './reports/block-reports.js';
-import { CatchingUp } from './sync/mining-pause.js';
+import { MiningPause } from './sync/mining-pause.js';
 
 /**
  * If more blocks than this are connected together, only the tip is announced. Peers that lack the rest request headers.
@@ -35,7 +35,7 @@ export class BlockAnnouncer {
     private readonly chain: ChainService,
     private readonly peers: PeerTable,
     private readonly events: PeersEvents,
-    private readonly catchingUp: CatchingUp,
+    private readonly pause: MiningPause,
     private readonly pacing: AnnouncementPacing,
     private readonly compactBlocks: CompactBlocks,
     private readonly reports: BlockReports,
@@ -44,7 +44,7 @@ export class BlockAnnouncer {
   /** Passes on the blocks that have joined the chain. Called for each of the chain's 'tip' events. */
   passOn({ connected, arrived, tip }: TipChange): void {
     // The other nodes already have the blocks that this node is catching up on.
-    if (this.catchingUp.isCatchingUp) return;
+    if (this.pause.isCatchingUp) return;
     const announced = connected.length > MAX_ANNOUNCED_BLOCKS ? connected.slice(-1) : connected;
     for (const node of announced) this.announce(node, arrived.get(node));
     // That block went out with our previous tip, so the peers have yet to hear of the new one.
@@ -96,7 +96,7 @@ export class BlockAnnouncer {
    * relays a new block before connecting it. Until the block is stored, our messages still report the previous tip.
    */
   announceFound(block: VerifiedBlock): void {
-    if (this.catchingUp.isCatchingUp) return;
+    if (this.pause.isCatchingUp) return;
     this.#sentEarly = block.hash;
     this.announce(linkHeader(block.hash, block.header, this.chain.tip), block);
   }

@@ -15,14 +15,14 @@ import { Penalties } from './defence/penalties.js';
 import type { Peer } from './peer.js';
 import { ACCEPTED, DUPLICATE, ORPHAN, REJECTED, type Announcement, type Verdict } from './protocol/announcement.js';
 import { BlockReports } from './reports/block-reports.js';
-import { Sync } from './sync/sync-scheduler.js';
+import { SyncScheduler } from './sync/sync-scheduler.js';
 
 @Injectable()
 export class BlockReceiver {
   constructor(
     private readonly chain: ChainService,
     private readonly bodies: BodyVerifier,
-    private readonly sync: Sync,
+    private readonly sync: SyncScheduler,
     private readonly penalties: Penalties,
     private readonly reports: BlockReports,
     @Inject(CLOCK) private readonly clock: Clock,

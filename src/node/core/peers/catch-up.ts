@@ -1,7 +1,7 @@
 // How a node gets the blocks that it has missed: first the headers from one peer, then the blocks from all that have
-// them. It starts with `Sync.consider(peer)`, which is called when we meet a peer, when a heartbeat names a peer's tip,
-// and when a block arrives whose parent we lack. If the peer `isAhead`, Sync calls `catchUpWith` as soon as it has
-// room for another attempt (a "run").
+// them. It starts with `SyncScheduler.consider(peer)`, which is called when we meet a peer, when a heartbeat names a
+// peer's tip, and when a block arrives whose parent we lack. If the peer `isAhead`, the scheduler calls `catchUpWith` as
+// soon as it has room for another attempt (a "run").
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Clock } from '../../base/common/time/clock.js';
@@ -28,7 +28,7 @@ export class CatchUp {
   ) {}
 
   /**
-   * Makes one attempt to reach the peer's tip. The result tells Sync when it may try this peer again:
+   * Makes one attempt to reach the peer's tip. The result tells SyncScheduler when it may try this peer again:
    * - 'advanced': at once. We got blocks, or another run is downloading.
    * - 'failed': after a growing delay. We got no block.
    * - 'declined': after a delay. The headers are valid, but we want none of their blocks.

@@ -3,7 +3,7 @@
 import { Injectable } from '@nestjs/common';
 import { ChainService } from '../chain/chain.service.js';
 import { Heartbeat } from './connections/heartbeat.js';
-import { Openings } from './connections/pending-sessions.js';
+import { PendingSessions } from './connections/pending-sessions.js';
 import { Penalties } from './defence/penalties.js';
 import { Discovery } from './discovery.js';
 import { EntryRelay } from './entry-relay.js';
@@ -13,16 +13,16 @@ import type { Peer } from './peer.js';
 import { PeersEvents } from './peers.events.js';
 import type { Channel } from './sessions/channel.js';
 import { BlockRepair } from './sync/block-repair.js';
-import { Sync } from './sync/sync-scheduler.js';
+import { SyncScheduler } from './sync/sync-scheduler.js';
 
 @Injectable()
 export class MeetPeer {
   constructor(
     private readonly chain: ChainService,
-    private readonly openings: Openings,
+    private readonly pending: PendingSessions,
     private readonly handlers: MessageHandlers,
     private readonly heartbeat: Heartbeat,
-    private readonly sync: Sync,
+    private readonly sync: SyncScheduler,
     private readonly discovery: Discovery,
     private readonly entries: EntryRelay,
     private readonly repair: BlockRepair,
@@ -37,18 +37,18 @@ export class MeetPeer {
    * @param onEnd called when the handshake has succeeded or failed.
    */
   meet(channel: Channel, dialled?: string, onEnd: () => void = () => {}): void {
-    const { chain, openings } = this;
-    const opening = openings.open(channel, dialled, onEnd);
-    opening.shakeHands({
+    const { chain, pending } = this;
+    const handshake = pending.open(channel, dialled, onEnd);
+    handshake.shakeHands({
       tip: () => chain.tip,
       // The node must have our genesis block, speak our protocol, and not be banned.
-      checkHello: (hello) => openings.checkHello(opening, hello),
+      checkHello: (hello) => pending.checkHello(handshake, hello),
       // By now it has proved its key.
-      findSlot: (newcomer, hello) => openings.findSlot(opening, hello, newcomer),
+      findSlot: (newcomer, hello) => pending.findSlot(handshake, hello, newcomer),
       admit: (newcomer) => {
-        const peer = openings.admit(opening, newcomer);
+        const peer = pending.admit(handshake, newcomer);
         this.#startExchanging(peer);
-        this.heartbeat.reportRetreat(peer, opening.claimedWork);
+        this.heartbeat.reportRetreat(peer, handshake.claimedWork);
       },
     });
   }

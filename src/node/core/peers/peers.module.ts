@@ -15,15 +15,15 @@ import { BlockOrder } from './block-transfer/block-order.js';
 import { CatchUp } from './catch-up.js';
 import { BlockRebuilder } from './compact-blocks/block-rebuild.js';
 import { CompactBlocks } from './compact-blocks/compact-blocks.js';
-import { Acceptance } from './connections/newcomer-checks.js';
+import { NewcomerChecks } from './connections/newcomer-checks.js';
 import { Connections } from './connections/connections.js';
 import { Dialling } from './connections/dialling.js';
 import { Heartbeat } from './connections/heartbeat.js';
-import { LinkRefusals } from './connections/cut-links.js';
-import { Openings } from './connections/pending-sessions.js';
+import { CutLinks } from './connections/cut-links.js';
+import { PendingSessions } from './connections/pending-sessions.js';
 import { OwnIdentity } from './connections/own-identity.js';
-import { SlotPolicy } from './connections/slot-allocator.js';
-import { TurnedAway } from './connections/limit-advice.js';
+import { SlotAllocator } from './connections/slot-allocator.js';
+import { LimitAdvice } from './connections/limit-advice.js';
 import { LocalHosts } from './defence/local-hosts.js';
 import { Penalties } from './defence/penalties.js';
 import { Scoring } from './defence/scoring.js';
@@ -52,9 +52,9 @@ import { PeerControls } from './rest/peer-controls.js';
 import { PeerViews } from './rest/peer-view.js';
 import { PeersController } from './rest/peers.controller.js';
 import { BlockRepair } from './sync/block-repair.js';
-import { CatchingUp } from './sync/mining-pause.js';
-import { Lag } from './sync/lag-detector.js';
-import { Sync } from './sync/sync-scheduler.js';
+import { MiningPause } from './sync/mining-pause.js';
+import { LagDetector } from './sync/lag-detector.js';
+import { SyncScheduler } from './sync/sync-scheduler.js';
 
 @Module({
   imports: [ChainModule, MempoolModule],
@@ -66,13 +66,23 @@ import { Sync } from './sync/sync-scheduler.js';
     // Transport, addresses and sessions
     ...[PeerServer, peerTrustProvider, privateApisProvider, dialerProvider],
     ...[PeerBook, Seeds, peerStoreProvider, hostRangesProvider],
-    ...[OwnIdentity, Dialling, Openings, Acceptance, SlotPolicy, LinkRefusals, Connections, Heartbeat],
+    ...[OwnIdentity, Dialling, PendingSessions, NewcomerChecks, SlotAllocator, CutLinks, Connections, Heartbeat],
     // Scale and defence
     ...[BodyVerifier, BlockOrder, AnnouncementPacing, CompactBlocks, BlockRebuilder, EntrySender, CoveredBlocks],
-    ...[Sync, CatchingUp, Lag, BlockRepair, LocalHosts, Penalties, Scoring, ExtensionSlot, turnsProvider],
+    ...[
+      SyncScheduler,
+      MiningPause,
+      LagDetector,
+      BlockRepair,
+      LocalHosts,
+      Penalties,
+      Scoring,
+      ExtensionSlot,
+      turnsProvider,
+    ],
     // Operators
     ...[HealthChecks, ClockWatch, Majority, AloneReport, PeerViews, PeerControls, BlockReports, PeersMetrics],
-    ...[TurnedAway, { provide: LIMIT_REPORTS, useExisting: TurnedAway }],
+    ...[LimitAdvice, { provide: LIMIT_REPORTS, useExisting: LimitAdvice }],
     ...logProviders,
   ],
   exports: [PeersService, PeerServer],

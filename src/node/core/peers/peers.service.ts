@@ -10,7 +10,7 @@ import { BlockReceiver } from './block-receiver.js';
 import { BlockOrder } from './block-transfer/block-order.js';
 import { Connections } from './connections/connections.js';
 import { Dialling } from './connections/dialling.js';
-import { Openings } from './connections/pending-sessions.js';
+import { PendingSessions } from './connections/pending-sessions.js';
 import { OwnIdentity } from './connections/own-identity.js';
 import { EntryRelay } from './entry-relay.js';
 import { ExtensionSlot, type ExtensionHost, type PeerExtension } from './extension/peer-extension.js';
@@ -27,9 +27,9 @@ import { PeerViews, type PeerView, type PeersSummary } from './rest/peer-view.js
 import type { Channel } from './sessions/channel.js';
 import type { Session } from './sessions/session.js';
 import { BlockRepair } from './sync/block-repair.js';
-import { CatchingUp } from './sync/mining-pause.js';
-import { Lag, type LagStatus } from './sync/lag-detector.js';
-import { Sync, type SyncStatus } from './sync/sync-scheduler.js';
+import { MiningPause } from './sync/mining-pause.js';
+import { LagDetector, type LagStatus } from './sync/lag-detector.js';
+import { SyncScheduler, type SyncStatus } from './sync/sync-scheduler.js';
 
 @Injectable()
 export class PeersService implements Service {
@@ -40,16 +40,16 @@ export class PeersService implements Service {
     private readonly peers: PeerTable,
     private readonly dialling: Dialling,
     private readonly meeting: MeetPeer,
-    private readonly openings: Openings,
+    private readonly pending: PendingSessions,
     private readonly connections: Connections,
     private readonly receiver: BlockReceiver,
     private readonly order: BlockOrder,
     private readonly announcer: BlockAnnouncer,
     private readonly reports: BlockReports,
     private readonly entries: EntryRelay,
-    private readonly sync: Sync,
-    private readonly catchingUp: CatchingUp,
-    private readonly lag: Lag,
+    private readonly sync: SyncScheduler,
+    private readonly pause: MiningPause,
+    private readonly lag: LagDetector,
     private readonly repair: BlockRepair,
     private readonly health: HealthChecks,
     private readonly clockWatch: ClockWatch,
@@ -79,14 +79,14 @@ export class PeersService implements Service {
     this.entries.stop();
     this.repair.stop();
     this.dialling.stop();
-    this.openings.stop();
+    this.pending.stop();
     this.connections.stop();
     this.health.stop();
   }
 
   /** Takes a connection from a node that has dialled us. */
   acceptInbound(channel: Channel): void {
-    if (this.openings.letIn(channel)) this.meeting.meet(channel);
+    if (this.pending.letIn(channel)) this.meeting.meet(channel);
   }
 
   /** Sends a block that this node mined on its tip to the peers, before the block is stored locally. */
@@ -105,7 +105,7 @@ export class PeersService implements Service {
 
   /** Whether blocks of a better chain are arriving quickly, so that mining on the current tip would be wasted. */
   get isCatchingUp(): boolean {
-    return this.catchingUp.isCatchingUp;
+    return this.pause.isCatchingUp;
   }
 
   /** The hashes of the tips that the peers last reported. */

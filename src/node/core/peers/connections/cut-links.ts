@@ -21,7 +21,7 @@ export interface RefusedLink {
  * keys that had this id, so that a refused node cannot return under another id. Refusals are kept in memory only.
  */
 @Injectable()
-export class LinkRefusals {
+export class CutLinks {
   readonly #links = new Map<string, RefusedLink>();
 
   get all(): readonly RefusedLink[] {

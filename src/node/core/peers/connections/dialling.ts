@@ -12,9 +12,9 @@ import { MeetPeer } from '../meet-peer.js';
 import { PeerTable } from '../peer-table.js';
 import { hostOf } from '../protocol/address.js';
 import { DIALER, type Dialer } from '../sessions/channel.js';
-import { LinkRefusals } from './cut-links.js';
-import { Openings } from './pending-sessions.js';
-import { SlotPolicy } from './slot-allocator.js';
+import { CutLinks } from './cut-links.js';
+import { PendingSessions } from './pending-sessions.js';
+import { SlotAllocator } from './slot-allocator.js';
 
 const DIAL_CHECK_MS = 250;
 /**
@@ -57,13 +57,13 @@ export class Dialling {
   constructor(
     private readonly chain: ChainService,
     private readonly meeting: MeetPeer,
-    private readonly openings: Openings,
+    private readonly pending: PendingSessions,
     private readonly book: PeerBook,
     private readonly seeds: Seeds,
     private readonly scoring: Scoring,
-    private readonly refusals: LinkRefusals,
+    private readonly cutLinks: CutLinks,
     private readonly peers: PeerTable,
-    private readonly slots: SlotPolicy,
+    private readonly slots: SlotAllocator,
     private readonly ranges: HostRanges,
     @Inject(DIALER) private readonly dialer: Dialer,
     @Inject(CLOCK) private readonly clock: Clock,
@@ -118,9 +118,9 @@ export class Dialling {
   }
 
   #isUnwanted({ address, key, nodeId }: KnownAddress): boolean {
-    const { peers, refusals } = this;
+    const { peers, cutLinks } = this;
     if (this.#addresses.has(address) || this.#lookedUp.has(address)) return true;
-    return (key !== undefined && peers.has(key)) || refusals.has(nodeId, key);
+    return (key !== undefined && peers.has(key)) || cutLinks.has(nodeId, key);
   }
 
   #isRangeFull(address: string): boolean {
@@ -133,8 +133,8 @@ export class Dialling {
    * no session. If a node responds, it replaces the newest outbound peer that is not reserved.
    */
   #rotate(): void {
-    const { book, openings, random, ranges, scoring, slots } = this;
-    if (openings.hasRotation() || slots.freeSlots('outbound', false) > 0) return;
+    const { book, pending, random, ranges, scoring, slots } = this;
+    if (pending.hasRotation() || slots.freeSlots('outbound', false) > 0) return;
     const present = slots.outboundOwners();
     const candidates = book.due((entry) => {
       const host = hostOf(entry.address);
@@ -146,7 +146,7 @@ export class Dialling {
     if (chosen === undefined) return;
     book.dialling(chosen.address);
     this.#dial(chosen.address);
-    openings.markRotation(chosen.address);
+    pending.markRotation(chosen.address);
   }
 
   #dial(address: string): void {

@@ -10,7 +10,7 @@ import { LogLimiter } from '../../../base/common/logging/log-limiter.js';
 import { readableLogger } from '../../../base/common/logging/logger.js';
 import { describeBan } from '../defence/ban-texts.js';
 import type { Session } from '../sessions/session.js';
-import { OpeningReports } from './handshake-log.js';
+import { HandshakeLog } from './handshake-log.js';
 
 const MINUTE_MS = 60_000;
 const INFO = pino.levels.values['info']!;
@@ -55,7 +55,7 @@ describe('A refused session', () => {
   it('shows the terms of a ban once, in short lines', () => {
     let text = '';
     const readable = readableLogger('info', { write: (line) => void (text += line) }, false);
-    const reports = new OpeningReports(readable, new LogLimiter(readable, clock), clock, 'c');
+    const reports = new HandshakeLog(readable, new LogLimiter(readable, clock), clock, 'c');
     const detail = describeBan({ subject: 'key', nodeId: 'c', code: 'high-hash', untilMs: 0 });
     const session = { remoteHost: 'h' } as Session;
     for (const address of ['a:1', 'b:1', 'a:1']) reports.refusedBy(session, address, { reason: 'banned', detail });

@@ -31,7 +31,7 @@ const TERMINAL_LINE = /\S.{0,69}(?:,(?= )|$)|\S.{0,69}(?= )|\S+/g;
  * Logs why sessions were refused. Each combination of address and reason is logged once an hour. Repeats within the
  * hour appear only at debug level.
  */
-export class OpeningReports {
+export class HandshakeLog {
   readonly #loggedAtMs = new BoundedMap<string, number>(MAX_REMEMBERED);
 
   constructor(

@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../../base/common/time/clock.js';
 import type { Ban } from '../defence/scoring.js';
 import type { Peer } from '../peer.js';
 import type { Farewell } from '../protocol/farewell.js';
-import type { Handshake } from '../protocol/handshake-messages.js';
+import type { HandshakeMessages } from '../protocol/handshake-messages.js';
 import type { BodyOf } from '../protocol/messages.js';
 import type { OwnTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
@@ -25,8 +25,8 @@ interface Decisions<Newcomer> {
   admit(newcomer: Newcomer, hello: BodyOf<'hello'>): void;
 }
 
-/** A session until its peer is admitted. It accepts only the next message of the handshake, and only in time. */
-export class Opening {
+/** Leads a session until its peer is admitted. It accepts only the next expected message, and only in time. */
+export class Handshake {
   /** Set once the peer is admitted. */
   peer: Peer | undefined;
   /** The node id in the peer's Hello, once that Hello has been accepted. */
@@ -46,7 +46,7 @@ export class Opening {
   /** @param dialled the address that we dialled; undefined for an inbound channel. */
   constructor(
     readonly session: Session,
-    private readonly handshake: Handshake,
+    private readonly messages: HandshakeMessages,
     readonly dialled: string | undefined,
     private readonly clock: Clock,
   ) {
@@ -65,7 +65,7 @@ export class Opening {
         this.sendProof(hello);
       }
       const onProof = (proof: BodyOf<'proof'>): void => {
-        this.handshake.checkProof(hello, proof);
+        this.messages.checkProof(hello, proof);
         if (!node.findSlot(newcomer, hello)) return;
         // The dialler's proof comes last, so that a node that it rejects never gets one.
         if (weDialled) this.sendProof(hello);
@@ -84,11 +84,11 @@ export class Opening {
 
   #sendHello(tip: OwnTip): void {
     this.claimedWork = tip.chainWork;
-    this.session.notify({ $case: 'hello', value: this.handshake.hello(tip) });
+    this.session.notify({ $case: 'hello', value: this.messages.hello(tip) });
   }
 
   sendProof(theirs: BodyOf<'hello'>): void {
-    this.session.notify({ $case: 'proof', value: this.handshake.prove(theirs) });
+    this.session.notify({ $case: 'proof', value: this.messages.prove(theirs) });
   }
 
   stopWaiting(): void {

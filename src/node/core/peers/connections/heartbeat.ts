@@ -9,7 +9,7 @@ import type { Peer } from '../peer.js';
 import { WireError, type Body, type BodyOf } from '../protocol/messages.js';
 import { decodeTip, encodeTip } from '../protocol/wire.js';
 import { ClockWatch } from '../reports/clock-watch.js';
-import { Sync } from '../sync/sync-scheduler.js';
+import { SyncScheduler } from '../sync/sync-scheduler.js';
 
 /** Minimum timeout of a probe. A peer with high measured latency gets longer, up to MAX_PROBE_MS. */
 const MIN_PROBE_MS = 2_000;
@@ -31,7 +31,7 @@ export class Heartbeat {
   constructor(
     @Inject(NODE_CONFIG) config: NodeConfig,
     private readonly chain: ChainService,
-    private readonly sync: Sync,
+    private readonly sync: SyncScheduler,
     private readonly penalties: Penalties,
     private readonly clockWatch: ClockWatch,
     peers: PeerTable,

@@ -32,7 +32,7 @@ interface Refusal {
  * can cause such a refusal, so it never counts as a problem of this node, and its texts contain nothing that a peer sent.
  */
 @Injectable()
-export class TurnedAway implements LimitReports {
+export class LimitAdvice implements LimitReports {
   readonly #loggedAtMs = new BoundedMap<string, number>(MAX_REMEMBERED);
   /** Newest first. */
   #recent: readonly (Refusal & { readonly host: string; readonly atMs: number })[] = [];

@@ -11,10 +11,10 @@ import type { BodyOf } from '../protocol/messages.js';
 import type { PeerTip } from '../protocol/wire.js';
 import type { Session } from '../sessions/session.js';
 import { Heartbeat } from './heartbeat.js';
-import { LinkRefusals } from './cut-links.js';
-import type { Opening } from './handshake.js';
+import { CutLinks } from './cut-links.js';
+import type { Handshake } from './handshake.js';
 import { OwnIdentity } from './own-identity.js';
-import { SlotPolicy } from './slot-allocator.js';
+import { SlotAllocator } from './slot-allocator.js';
 
 /**
  * Goodbye reason for a session with ourselves. A node that listens on all interfaces learns its own address from peers
@@ -57,7 +57,7 @@ export type HelloDecision =
  * never cause another session to be closed.
  */
 @Injectable()
-export class Acceptance {
+export class NewcomerChecks {
   /** With mTLS, the Hello must name the same node as the certificate, and each certificate gets one session. */
   private readonly areCertificatesRequired: boolean;
 
@@ -66,9 +66,9 @@ export class Acceptance {
     private readonly chain: ChainService,
     private readonly self: OwnIdentity,
     private readonly peers: PeerTable,
-    private readonly slots: SlotPolicy,
+    private readonly slots: SlotAllocator,
     private readonly scoring: Scoring,
-    private readonly refusals: LinkRefusals,
+    private readonly cutLinks: CutLinks,
     private readonly heartbeat: Heartbeat,
   ) {
     this.areCertificatesRequired = config.network.tls !== undefined;
@@ -102,7 +102,7 @@ export class Acceptance {
    * the same node, or one that is evicted from its slot.
    * @returns undefined if the peer is accepted.
    */
-  acceptProven(identity: PeerIdentity, { session, dialled, isRotation }: Opening): Rejection | undefined {
+  acceptProven(identity: PeerIdentity, { session, dialled, isRotation }: Handshake): Rejection | undefined {
     const { self, slots } = this;
     if (identity.key === self.key.id) {
       if (identity.instanceNonce === self.instanceNonce) return { kind: 'self', reason: SAME_NODE };
@@ -118,10 +118,10 @@ export class Acceptance {
   }
 
   #banOrRefusal({ key, nodeId }: PeerIdentity, session: Session): Rejection | undefined {
-    const { scoring, refusals } = this;
+    const { scoring, cutLinks } = this;
     const ban = scoring.banOf(key, session.remoteHost);
     if (ban !== undefined) return { kind: 'banned', reason: BANNED, ban };
-    const reason = refusals.reasonFor(nodeId, key);
+    const reason = cutLinks.reasonFor(nodeId, key);
     return reason === undefined ? undefined : { kind: 'link-refused', reason };
   }
 

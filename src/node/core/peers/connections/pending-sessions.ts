@@ -24,7 +24,7 @@ import {
   refusalKindOf,
   refusalOf,
 } from '../protocol/farewell.js';
-import { Handshake } from '../protocol/handshake-messages.js';
+import { HandshakeMessages } from '../protocol/handshake-messages.js';
 import { NONCE_BYTES } from '../protocol/hello.js';
 import { encodeMessage, type BodyCase, type BodyOf } from '../protocol/messages.js';
 import { explainRefusal } from '../protocol/other-network.js';
@@ -34,13 +34,13 @@ import { PeersMetrics } from '../reports/peers.metrics.js';
 import { CHANNEL_WRAPPER, type Channel, type ChannelWrapper } from '../sessions/channel.js';
 import { OutgoingMemory } from '../sessions/outgoing-queue.js';
 import { Session } from '../sessions/session.js';
-import { Acceptance, type Rejection, type ValidHello } from './newcomer-checks.js';
+import { NewcomerChecks, type Rejection, type ValidHello } from './newcomer-checks.js';
 import { Connections } from './connections.js';
-import { OpeningReports, SHUTTING_DOWN } from './handshake-log.js';
-import { Opening, timeoutReason } from './handshake.js';
+import { HandshakeLog, SHUTTING_DOWN } from './handshake-log.js';
+import { Handshake, timeoutReason } from './handshake.js';
 import { OwnIdentity } from './own-identity.js';
 import { NO_FREE_SLOT } from './slot-allocator.js';
-import { TurnedAway } from './limit-advice.js';
+import { LimitAdvice } from './limit-advice.js';
 
 /** Maximum number of inbound sessions that have not completed the handshake. */
 const MAX_ARRIVING = 64;
@@ -53,17 +53,17 @@ const MAX_UNSENT_BYTES = 128 * 1024 * 1024;
 
 /** Creates the sessions in which ../meet-peer.ts runs, limits their number, and turns away unwanted nodes. */
 @Injectable()
-export class Openings {
+export class PendingSessions {
   /** The unfinished handshakes, each with the function to call when it is over. */
-  readonly #unfinished = new Map<Opening, () => void>();
-  readonly #reports: OpeningReports;
+  readonly #unfinished = new Map<Handshake, () => void>();
+  readonly #reports: HandshakeLog;
   readonly #memory = new OutgoingMemory(MAX_UNSENT_BYTES);
   #stopped = false;
 
   constructor(
     private readonly chain: ChainService,
     private readonly self: OwnIdentity,
-    private readonly acceptance: Acceptance,
+    private readonly checks: NewcomerChecks,
     private readonly connections: Connections,
     private readonly discovery: Discovery,
     private readonly book: PeerBook,
@@ -72,14 +72,14 @@ export class Openings {
     private readonly scoring: Scoring,
     private readonly penalties: Penalties,
     private readonly metrics: PeersMetrics,
-    private readonly turnedAway: TurnedAway,
+    private readonly limitAdvice: LimitAdvice,
     @Inject(CLOCK) private readonly clock: Clock,
     @Inject(RANDOM) private readonly random: Random,
     @Inject(PEERS_LOG) private readonly log: Logger,
     private readonly lines: LogLimiter,
     @Optional() @Inject(CHANNEL_WRAPPER) private readonly wrapChannel?: ChannelWrapper,
   ) {
-    this.#reports = new OpeningReports(log, lines, clock, self.nodeId);
+    this.#reports = new HandshakeLog(log, lines, clock, self.nodeId);
   }
 
   stop(): void {
@@ -97,7 +97,7 @@ export class Openings {
       this.#reports.refusedBanned(host, ban);
     } else if (this.#isFlooded(host)) {
       this.#sayGoodbye(channel, { reason: TOO_MANY_HANDSHAKES, detail: LIMIT_DETAILS.handshakes });
-      this.turnedAway.report('handshakes', host);
+      this.limitAdvice.report('handshakes', host);
     } else if (!this.#stopped && !this.chain.branches.isChoosing) return true;
     channel.close();
     return false;
@@ -116,7 +116,7 @@ export class Openings {
     return arriving.length >= MAX_ARRIVING || (fromHost >= MAX_ARRIVING_PER_HOST && !this.localHosts.has(host));
   }
 
-  open(channel: Channel, dialled: string | undefined, onEnd: () => void): Opening {
+  open(channel: Channel, dialled: string | undefined, onEnd: () => void): Handshake {
     const { chain, clock, random, self } = this;
     if (dialled !== undefined) this.localHosts.refresh();
     const session: Session = new Session({
@@ -124,24 +124,24 @@ export class Openings {
       clock,
       meter: this.metrics,
       events: {
-        misbehaved: (error) => this.penalties.penalise(session, opening.peer, error, opening.nodeId),
-        failed: (error, kind) => this.#failed(opening, error, kind),
-        closed: (reason) => this.#closed(opening, reason),
+        misbehaved: (error) => this.penalties.penalise(session, handshake.peer, error, handshake.nodeId),
+        failed: (error, kind) => this.#failed(handshake, error, kind),
+        closed: (reason) => this.#closed(handshake, reason),
       },
       memory: this.#memory,
     });
     const direction = dialled === undefined ? 'inbound' : 'outbound';
-    const handshake = new Handshake(self, chain.genesis, direction, random.bytes(NONCE_BYTES));
-    const opening: Opening = new Opening(session, handshake, dialled, clock);
-    session.handlers = { goodbye: (message) => this.#refused(opening, message) };
+    const messages = new HandshakeMessages(self, chain.genesis, direction, random.bytes(NONCE_BYTES));
+    const handshake: Handshake = new Handshake(session, messages, dialled, clock);
+    session.handlers = { goodbye: (message) => this.#refused(handshake, message) };
     if (dialled !== undefined) this.#awaitRedirection(session);
-    this.#unfinished.set(opening, onEnd);
-    return opening;
+    this.#unfinished.set(handshake, onEnd);
+    return handshake;
   }
 
   /** Lets the node that is being dialled at this address replace the newest outbound peer. */
   markRotation(address: string): void {
-    for (const opening of this.#unfinished.keys()) if (opening.dialled === address) opening.isRotation = true;
+    for (const handshake of this.#unfinished.keys()) if (handshake.dialled === address) handshake.isRotation = true;
   }
 
   hasRotation(): boolean {
@@ -149,16 +149,16 @@ export class Openings {
   }
 
   /** Returns undefined, and closes the session, if the Hello is invalid or its sender is unwanted. */
-  checkHello(opening: Opening, hello: BodyOf<'hello'>): ValidHello | undefined {
-    const { session, dialled } = opening;
+  checkHello(handshake: Handshake, hello: BodyOf<'hello'>): ValidHello | undefined {
+    const { session, dialled } = handshake;
     const direction = dialled === undefined ? 'inbound' : 'outbound';
     const host = dialled === undefined ? session.remoteHost : hostOf(dialled);
-    const decision = this.acceptance.validateHello(hello, session, direction, host);
+    const decision = this.checks.validateHello(hello, session, direction, host);
     if (decision.kind === 'good') {
-      opening.nodeId = decision.identity.nodeId;
+      handshake.nodeId = decision.identity.nodeId;
       return decision;
     }
-    if (decision.kind === 'turned-away') this.#reject(opening, decision.rejection);
+    if (decision.kind === 'turned-away') this.#reject(handshake, decision.rejection);
     else {
       this.#reports.notAccepted(session, dialled, decision.refusal.reason);
       session.close(decision.refusal.reason);
@@ -167,14 +167,14 @@ export class Openings {
   }
 
   /** Finds a slot for a node that has proved its key. Returns false, and closes the session, if it gets none. */
-  findSlot(opening: Opening, hello: BodyOf<'hello'>, { identity }: ValidHello): boolean {
+  findSlot(handshake: Handshake, hello: BodyOf<'hello'>, { identity }: ValidHello): boolean {
     const { book, seeds } = this;
-    const { session, dialled } = opening;
-    const rejection = this.acceptance.acceptProven(identity, opening);
+    const { session, dialled } = handshake;
+    const rejection = this.checks.acceptProven(identity, handshake);
     if (rejection === undefined) return true;
     if (rejection.kind === 'key-in-use') {
       // With our proof, the peer learns of the conflict too.
-      if (dialled !== undefined) opening.sendProof(hello);
+      if (dialled !== undefined) handshake.sendProof(hello);
       this.#reports.keyInUse(session, identity, rejection.other);
     }
     if (dialled !== undefined && rejection.kind === 'self') {
@@ -185,26 +185,26 @@ export class Openings {
     // refused.
     const isAddressIdentified = rejection.kind === 'duplicate' || rejection.kind === 'link-refused';
     if (isAddressIdentified && dialled !== undefined) book.reached(dialled, identity);
-    this.#reject(opening, rejection);
+    this.#reject(handshake, rejection);
     return false;
   }
 
-  admit(opening: Opening, hello: ValidHello): Peer {
-    this.#finish(opening);
-    opening.peer = this.connections.add(opening.session, hello, opening.dialled);
-    return opening.peer;
+  admit(handshake: Handshake, hello: ValidHello): Peer {
+    this.#finish(handshake);
+    handshake.peer = this.connections.add(handshake.session, hello, handshake.dialled);
+    return handshake.peer;
   }
 
-  #reject(opening: Opening, rejection: Rejection): void {
-    const { session, dialled } = opening;
+  #reject(handshake: Handshake, rejection: Rejection): void {
+    const { session, dialled } = handshake;
     const limit = limitOf(rejection.reason);
     if (limit !== undefined && dialled === undefined) {
       // Suggest other nodes. Otherwise a new node that knows only nodes without free slots would never find a peer.
       session.notify({ $case: 'peers', value: this.discovery.alternatives() });
-      this.turnedAway.report(limit, session.remoteHost);
+      this.limitAdvice.report(limit, session.remoteHost);
       return session.close(rejection.reason, LIMIT_DETAILS[limit]);
     }
-    opening.ban = rejection.ban;
+    handshake.ban = rejection.ban;
     if (rejection.ban !== undefined) this.#reports.refusedBanned(session.remoteHost, rejection.ban);
     session.close(rejection.reason, rejection.ban && describeBan(rejection.ban));
   }
@@ -219,18 +219,18 @@ export class Openings {
     session.handlers = { ...session.handlers, peers };
   }
 
-  #refused(opening: Opening, goodbye: BodyOf<'goodbye'>): void {
-    const { session, dialled } = opening;
+  #refused(handshake: Handshake, goodbye: BodyOf<'goodbye'>): void {
+    const { session, dialled } = handshake;
     const reason = explainRefusal(goodbye.reason, this.chain.params);
     const farewell = readGoodbye({ ...goodbye, reason });
     if (dialled !== undefined && farewell.reason === NO_FREE_SLOT) this.book.noteFull(dialled);
-    opening.farewell = farewell;
+    handshake.farewell = farewell;
     this.#reports.refusedBy(session, dialled, farewell);
     // Close the session, or an unauthenticated peer could repeat the Goodbye indefinitely.
     session.close('refused by the peer');
   }
 
-  #failed({ peer, session }: Opening, error: unknown, kind: BodyCase | undefined): void {
+  #failed({ peer, session }: Handshake, error: unknown, kind: BodyCase | undefined): void {
     const facts = { err: error, peer: peer?.nodeId, message: kind };
     const line = {
       level: 'error',
@@ -242,10 +242,10 @@ export class Openings {
     else this.lines.write(line, facts, `Failed to handle a message (${kind})`);
   }
 
-  #closed(opening: Opening, reason: string): void {
-    const { peer, session, dialled, farewell, ban } = opening;
+  #closed(handshake: Handshake, reason: string): void {
+    const { peer, session, dialled, farewell, ban } = handshake;
     if (peer !== undefined) return this.connections.remove(peer, reason);
-    this.#finish(opening);
+    this.#finish(handshake);
     this.log.debug({ address: dialled ?? session.remoteHost, reason }, `Session not opened: ${reason}`);
     // A duplicate shows that the address works.
     if (dialled === undefined || (farewell?.reason ?? reason) === DUPLICATE_SESSION) return;
@@ -258,9 +258,9 @@ export class Openings {
     if (isForOperators(reason)) this.#reports.notAccepted(session, dialled, reason);
   }
 
-  #finish(opening: Opening): void {
-    opening.stopWaiting();
-    this.#unfinished.get(opening)?.();
-    this.#unfinished.delete(opening);
+  #finish(handshake: Handshake): void {
+    handshake.stopWaiting();
+    this.#unfinished.get(handshake)?.();
+    this.#unfinished.delete(handshake);
   }
 }

@@ -46,7 +46,7 @@ const evict = (peer: Peer | undefined): Plan | undefined => peer && { kind: 'evi
  * Bootstrap nodes and protected peers are exempt from these three limits.
  */
 @Injectable()
-export class SlotPolicy {
+export class SlotAllocator {
   private readonly maxPeers: number;
   private readonly maxOutbound: number;
 

@@ -11,7 +11,7 @@ import { PeerTable } from '../peer-table.js';
 import { PeersEvents } from '../peers.events.js';
 import { ClockWatch } from '../reports/clock-watch.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
-import { Sync } from '../sync/sync-scheduler.js';
+import { SyncScheduler } from '../sync/sync-scheduler.js';
 import { AloneReport } from './alone-report.js';
 import { Majority } from './majority.js';
 import { WakeWatch } from './wake-watch.js';
@@ -28,7 +28,7 @@ export class HealthChecks {
   constructor(
     private readonly chain: ChainService,
     private readonly peers: PeerTable,
-    private readonly sync: Sync,
+    private readonly sync: SyncScheduler,
     private readonly announcer: BlockAnnouncer,
     private readonly heartbeat: Heartbeat,
     private readonly dialling: Dialling,

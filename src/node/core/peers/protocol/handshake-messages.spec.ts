@@ -3,14 +3,14 @@ import { genesisNode } from '../../../../../test/support/chain-builders.js';
 import { identityOf } from '../../../../../test/support/test-identity.js';
 import { createParams } from '../../../../consensus/params.js';
 import type { BodyOf } from './messages.js';
-import { Handshake } from './handshake-messages.js';
+import { HandshakeMessages } from './handshake-messages.js';
 
 const genesis = genesisNode();
 const nonceOf = (byte: number): Buffer => Buffer.alloc(32, byte);
 
 describe('a Proof', () => {
-  const us = new Handshake(identityOf('us'), genesis, 'outbound', nonceOf(1));
-  const them = new Handshake(identityOf('them'), genesis, 'inbound', nonceOf(2));
+  const us = new HandshakeMessages(identityOf('us'), genesis, 'outbound', nonceOf(1));
+  const them = new HandshakeMessages(identityOf('them'), genesis, 'inbound', nonceOf(2));
   const [ours, theirs] = [us.hello(genesis), them.hello(genesis)];
 
   it('is accepted from the node that has the key, in both roles', () => {
@@ -19,23 +19,26 @@ describe('a Proof', () => {
   });
 
   const others: [string, BodyOf<'proof'>][] = [
-    ['signed with another key', new Handshake(identityOf('evil'), genesis, 'inbound', nonceOf(2)).prove(ours)],
-    ['from another session', new Handshake(identityOf('them'), genesis, 'inbound', nonceOf(3)).prove(ours)],
+    ['signed with another key', new HandshakeMessages(identityOf('evil'), genesis, 'inbound', nonceOf(2)).prove(ours)],
+    ['from another session', new HandshakeMessages(identityOf('them'), genesis, 'inbound', nonceOf(3)).prove(ours)],
     ['for another nonce of ours', them.prove({ ...ours, nonce: nonceOf(9) })],
     // A malicious peer could obtain this proof by dialling `them` with its own key and our nonce.
     ['made for a peer that relayed our nonce', them.prove({ ...ours, publicKey: identityOf('evil').key.publicKey })],
-    ['made for the opposite role', new Handshake(identityOf('them'), genesis, 'outbound', nonceOf(2)).prove(ours)],
+    [
+      'made for the opposite role',
+      new HandshakeMessages(identityOf('them'), genesis, 'outbound', nonceOf(2)).prove(ours),
+    ],
     [
       'from another process',
-      new Handshake(identityOf('them', { instanceNonce: 5n }), genesis, 'inbound', nonceOf(2)).prove(ours),
+      new HandshakeMessages(identityOf('them', { instanceNonce: 5n }), genesis, 'inbound', nonceOf(2)).prove(ours),
     ],
     [
       'with another node id',
-      new Handshake(identityOf('them', { nodeId: 'x' }), genesis, 'inbound', nonceOf(2)).prove(ours),
+      new HandshakeMessages(identityOf('them', { nodeId: 'x' }), genesis, 'inbound', nonceOf(2)).prove(ours),
     ],
     [
       'for another network',
-      new Handshake(
+      new HandshakeMessages(
         identityOf('them'),
         genesisNode(createParams({ network: 'other', difficulty: 0 })),
         'inbound',

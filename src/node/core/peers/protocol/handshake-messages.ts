@@ -15,7 +15,7 @@ const ROLE_BYTES: Readonly<Record<Role, Buffer>> = { dialler: Buffer.of(0), acce
 type Party = Pick<BodyOf<'hello'>, 'publicKey' | 'nonce' | 'instanceNonce' | 'nodeId'>;
 
 /** Our side of one exchange of Hellos and Proofs (see peer.proto). */
-export class Handshake {
+export class HandshakeMessages {
   readonly #self: SelfIdentity;
   readonly #genesis: BlockNode;
   readonly #nonce: Buffer;

@@ -5,7 +5,7 @@ import type { NodeConfig } from '../../../base/config/node-config.js';
 import { PeerBook } from '../address-book/peer-book.js';
 import { PeerStore } from '../address-book/peer.store.js';
 import { Dialling } from '../connections/dialling.js';
-import { LinkRefusals, type Refuser } from '../connections/cut-links.js';
+import { CutLinks, type Refuser } from '../connections/cut-links.js';
 import { Scoring, type Ban } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
 import { linkRefusal } from '../protocol/farewell.js';
@@ -26,7 +26,7 @@ export class PeerControls {
   constructor(
     private readonly peers: PeerTable,
     private readonly views: PeerViews,
-    private readonly refusals: LinkRefusals,
+    private readonly cutLinks: CutLinks,
     private readonly dialling: Dialling,
     private readonly book: PeerBook,
     private readonly scoring: Scoring,
@@ -38,8 +38,8 @@ export class PeerControls {
   /** Returns undefined if no known node has this name (a node id or a key). */
   linkOf(name: string): LinkState | undefined {
     if (!this.views.has(name)) return undefined;
-    const { peers, refusals } = this;
-    return { connected: peers.named(name).length > 0, refused: refusals.has(name, name) };
+    const { peers, cutLinks } = this;
+    return { connected: peers.named(name).length > 0, refused: cutLinks.has(name, name) };
   }
 
   /**
@@ -51,7 +51,7 @@ export class PeerControls {
   refuse(name: string, by: Refuser = 'operator', reason?: string): void {
     const peers = this.peers.named(name);
     const keys = [...peers.map(({ key }) => key), ...this.book.keysOf(name)];
-    this.refusals.refuse(name, keys, peers[0]?.displayAddress, by, reason);
+    this.cutLinks.refuse(name, keys, peers[0]?.displayAddress, by, reason);
     for (const peer of peers) peer.session.close(reason ?? linkRefusal(peer.nodeId));
   }
 
@@ -60,7 +60,7 @@ export class PeerControls {
    * the operator are independent, so neither can lift the other's.
    */
   allow(name: string, by: Refuser = 'operator'): void {
-    this.refusals.allow(name, by);
+    this.cutLinks.allow(name, by);
     this.dialling.redial(name);
   }
 

@@ -4,7 +4,7 @@ import { ChainService } from '../../chain/chain.service.js';
 import { viewWork } from '../../chain/rest/block-view.js';
 import type { KnownAddress } from '../address-book/book-entry.js';
 import { PeerBook } from '../address-book/peer-book.js';
-import { LinkRefusals } from '../connections/cut-links.js';
+import { CutLinks } from '../connections/cut-links.js';
 import { banProblemOf, describeBan } from '../defence/ban-texts.js';
 import { Scoring } from '../defence/scoring.js';
 import { PeerTable } from '../peer-table.js';
@@ -12,8 +12,8 @@ import type { Peer } from '../peer.js';
 import { hostOf } from '../protocol/address.js';
 import { isKeyId, type KeyId } from '../protocol/node-key.js';
 import { PeersMetrics } from '../reports/peers.metrics.js';
-import { TurnedAway } from '../connections/limit-advice.js';
-import { Sync } from '../sync/sync-scheduler.js';
+import { LimitAdvice } from '../connections/limit-advice.js';
+import { SyncScheduler } from '../sync/sync-scheduler.js';
 import type { BanningPeer } from './peers-schemas.js';
 
 /** An item of GET /peers: a connected node, a known address, or a refused node. */
@@ -63,9 +63,9 @@ export class PeerViews {
     private readonly peers: PeerTable,
     private readonly book: PeerBook,
     private readonly scoring: Scoring,
-    private readonly refusals: LinkRefusals,
-    private readonly turnedAway: TurnedAway,
-    sync: Sync,
+    private readonly cutLinks: CutLinks,
+    private readonly limitAdvice: LimitAdvice,
+    sync: SyncScheduler,
     metrics: PeersMetrics,
   ) {
     metrics.observe({
@@ -79,11 +79,11 @@ export class PeerViews {
 
   /** Lists all known nodes, connected peers first. Those with a ban come next, because few problems are shown. */
   list(): PeerView[] {
-    const { peers, refusals, scoring } = this;
+    const { peers, cutLinks, scoring } = this;
     const entries = this.#notConnected().map((entry) => ({ ...entry, ban: banProblemOf(entry, scoring) }));
     const known = entries.toSorted((one, other) => Number(one.ban === undefined) - Number(other.ban === undefined));
     // The lab also refuses nodes that this node has never met. Such a node may be behind an address that is listed.
-    const listed = refusals.all.filter(({ address, by }) => address !== undefined || by.has('operator'));
+    const listed = cutLinks.all.filter(({ address, by }) => address !== undefined || by.has('operator'));
     const others = listed.filter(
       ({ name, keys }) =>
         !known.some(({ key, nodeId }) => nodeId === name || (key !== undefined && (key === name || keys.has(key)))),
@@ -103,11 +103,11 @@ export class PeerViews {
         key: key ?? null,
         address,
         ...absent,
-        refused: refusals.has(nodeId, key),
+        refused: cutLinks.has(nodeId, key),
         lastSeen: lastSeenMs === undefined ? null : new Date(lastSeenMs).toISOString(),
         score: scoring.score(key, hostOf(address)),
         // A refused node is not dialled, so the result of its last dial is outdated.
-        problem: ban ?? (refusals.has(nodeId, key) ? null : problem),
+        problem: ban ?? (cutLinks.has(nodeId, key) ? null : problem),
         learntFrom,
       })),
       ...others.map(({ name, keys, address = '' }) => ({
@@ -141,13 +141,13 @@ export class PeerViews {
    * protected peers turn it away. Other full nodes are normal, and are left to `list`.
    */
   describeLimits(): string[] {
-    const { book, refusals, turnedAway } = this;
+    const { book, cutLinks, limitAdvice } = this;
     const refusing = this.#notConnected().filter(
       ({ address, key, nodeId, problemKind }) =>
-        problemKind === 'limit' && book.isReserved(address) && !refusals.has(nodeId, key),
+        problemKind === 'limit' && book.isReserved(address) && !cutLinks.has(nodeId, key),
     );
     const ofOthers = refusing.slice(0, MAX_DESCRIBED_LIMITS).map(({ address, problem }) => `${address}: ${problem}`);
-    return [...turnedAway.describe(), ...ofOthers];
+    return [...limitAdvice.describe(), ...ofOthers];
   }
 
   /** Counts the known and the connected nodes. If none is connected, also reports why a dial failed. */
@@ -166,8 +166,8 @@ export class PeerViews {
 
   /** Returns the known addresses that are not already listed for a connected peer or a refused link, one per node. */
   #notConnected(): KnownAddress[] {
-    const { book, peers, refusals } = this;
-    const refused = refusals.all.flatMap(({ address }) => address ?? []);
+    const { book, peers, cutLinks } = this;
+    const refused = cutLinks.all.flatMap(({ address }) => address ?? []);
     const shown = new Set([...peers.all.map(({ displayAddress }) => displayAddress), ...refused]);
     const absent = book.known.filter(({ address, key }) => (key === undefined ? !shown.has(address) : !peers.has(key)));
     return [...new Map(absent.map((entry) => [entry.key ?? entry.address, entry])).values()];

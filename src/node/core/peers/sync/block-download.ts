@@ -10,7 +10,7 @@ import { failureOf } from '../sessions/failure.js';
 import type { LinkWatch } from '../sessions/link-watch.js';
 import { BlockConnector } from './block-connector.js';
 import { BlockWindow, type BlockRequest } from './block-window.js';
-import type { CatchingUp } from './mining-pause.js';
+import type { MiningPause } from './mining-pause.js';
 import type { RequestTuner } from './request-tuner.js';
 
 const REQUESTS_PER_PEER = 2;
@@ -38,7 +38,7 @@ export interface BlockDownloadDeps {
   readonly chain: ChainService;
   readonly clock: Clock;
   readonly tuner: RequestTuner;
-  readonly catchingUp: CatchingUp;
+  readonly pause: MiningPause;
   readonly penalties: Penalties;
   /** Reports whether the peer's response is worth waiting for, however slow the link is. */
   readonly isArriving?: (peer: Peer) => boolean;
@@ -73,9 +73,9 @@ export class BlockDownload {
   constructor(deps: BlockDownloadDeps) {
     this.#deps = deps;
     this.#window = new BlockWindow(deps.branch);
-    const { catchingUp, chain, clock, penalties, progress } = deps;
+    const { pause, chain, clock, penalties, progress } = deps;
     this.#connector = new BlockConnector({
-      ...{ window: this.#window, catchingUp, chain, clock },
+      ...{ window: this.#window, pause, chain, clock },
       ports: {
         progress,
         rejected: (sender, error) => {

@@ -15,10 +15,10 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { serveBlocks } from '../block-transfer/serve-blocks.js';
 import { decodeHashes } from '../protocol/wire.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { CatchingUp } from './mining-pause.js';
-import { FIRST_SYNC_MS } from './startup-grace.js';
+import { MiningPause } from './mining-pause.js';
+import { STARTUP_GRACE_MS } from './startup-grace.js';
 import { ALLOWANCE_MS, RESTORE_MS } from './lag-detector.js';
-import { Sync } from './sync-scheduler.js';
+import { SyncScheduler } from './sync-scheduler.js';
 
 const CURRENT = { isBehind: false, mayBeBehind: false };
 const BEHIND = { isBehind: true, mayBeBehind: true };
@@ -28,8 +28,8 @@ let net: MemoryNetwork;
 let ours: TestChain;
 let theirs: TestChain;
 let links: PeerLink[];
-let sync: Sync;
-let pause: CatchingUp;
+let sync: SyncScheduler;
+let pause: MiningPause;
 let blamed: string[];
 
 beforeEach(() => {
@@ -38,7 +38,7 @@ beforeEach(() => {
   [ours, theirs, links, blamed] = [openChain({ clock }), openChain({ clock }), [], []];
   const peers = (): PeerLink['peer'][] => links.map(({ peer }) => peer).filter(({ session }) => !session.isClosed);
   const wiring = wireSync({ chain: ours.chain, clock, peers, blame: (_, { code }) => void blamed.push(code) });
-  [sync, pause] = [wiring.get(Sync), wiring.get(CatchingUp)];
+  [sync, pause] = [wiring.get(SyncScheduler), wiring.get(MiningPause)];
 });
 
 afterEach(() => {
@@ -204,8 +204,8 @@ describe('on a slow link', () => {
 
   it('peers that drip valid headers for ever hold up a new node for a fixed time', async () => {
     const seconds = await secondsDrippedOn(20);
-    expect(seconds).toBeGreaterThanOrEqual(FIRST_SYNC_MS / 1000 - 1);
-    expect(seconds).toBeLessThanOrEqual((FIRST_SYNC_MS + ALLOWANCE_MS) / 1000);
+    expect(seconds).toBeGreaterThanOrEqual(STARTUP_GRACE_MS / 1000 - 1);
+    expect(seconds).toBeLessThanOrEqual((STARTUP_GRACE_MS + ALLOWANCE_MS) / 1000);
     expect(sync.status).toMatchObject(CURRENT);
   });
 

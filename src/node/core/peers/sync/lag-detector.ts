@@ -36,7 +36,7 @@ interface ShownBranch {
 }
 
 @Injectable()
-export class Lag {
+export class LagDetector {
   /** Set in a network with members. Headers cost nothing there, so only votes count. */
   byVotes: (() => LagStatus) | undefined;
   readonly #branches = new Map<KeyId, ShownBranch>();

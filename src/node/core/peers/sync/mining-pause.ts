@@ -19,7 +19,7 @@ const MIN_BLOCKS_PER_WINDOW = 64;
  * halt this node by advertising a better branch and delivering it slowly or not at all.
  */
 @Injectable()
-export class CatchingUp {
+export class MiningPause {
   #isCatchingUp = false;
   #blocks = 0;
   #timer: Timer | undefined;

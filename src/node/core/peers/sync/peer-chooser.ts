@@ -27,7 +27,7 @@ interface Attempt {
  * Chooses the next peer to sync with. Every peer gets an attempt, so none can block the sync by overstating its work.
  * All times are monotonic.
  */
-export class SyncQueue {
+export class PeerChooser {
   #records = new WeakMap<Peer, Attempt>();
 
   isDue(peer: Peer, nowMs: number): boolean {

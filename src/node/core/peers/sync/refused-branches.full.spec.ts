@@ -31,7 +31,7 @@ import { PeerStore } from '../address-book/peer.store.js';
 import { LocalHosts } from '../defence/local-hosts.js';
 import { Scoring } from '../defence/scoring.js';
 import type { HandlerTable } from '../sessions/session.js';
-import { Sync } from './sync-scheduler.js';
+import { SyncScheduler } from './sync-scheduler.js';
 import { LIMITS, decodeTip, encodeTip } from '../protocol/wire.js';
 
 const MINUTE_MS = 60_000;
@@ -43,7 +43,7 @@ describe('Sync with a peer whose branch we reject', () => {
   let database: Database;
   let registry: Registry;
   let chain: ChainService;
-  let sync: Sync;
+  let sync: SyncScheduler;
   let links: PeerLink[];
   let blamed: string[];
   let warnings: Record<string, unknown>[];
@@ -74,7 +74,9 @@ describe('Sync with a peer whose branch we reject', () => {
       new ChainMetrics(registry, clock),
     );
     const peers = (): PeerLink['peer'][] => links.map(({ peer }) => peer);
-    sync = wireSync({ chain, clock, log, peers, blame: (_peer, { code }) => void blamed.push(code) }).get(Sync);
+    sync = wireSync({ chain, clock, log, peers, blame: (_peer, { code }) => void blamed.push(code) }).get(
+      SyncScheduler,
+    );
   };
   const add = (handlers: HandlerTable, tip: BlockNode | PeerLink['peer']['tip']): PeerLink => {
     const link = linkTo(net, 'them', handlers, tip);

@@ -5,13 +5,13 @@ import { every, type Clock, type Timer } from '../../../base/common/time/clock.j
 import type { ChainService } from '../../chain/chain.service.js';
 import type { Peer } from '../peer.js';
 
-export const FIRST_SYNC_MS = 10 * 60 * 1000;
+export const STARTUP_GRACE_MS = 10 * 60 * 1000;
 const SAMPLE_MS = 1_000;
 /** Bridges the gap between two messages, and the pauses of a real link. */
 const PAUSE_MS = 8_000;
 
-export class FirstSync {
-  #leftMs = FIRST_SYNC_MS;
+export class StartupGrace {
+  #leftMs = STARTUP_GRACE_MS;
   /** The connected peers that claim more work, each with the time until which it counts as sending. */
   readonly #ahead = new Map<Peer, number>();
   #timer: Timer | undefined;

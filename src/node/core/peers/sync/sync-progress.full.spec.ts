@@ -15,8 +15,8 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import type { Body } from '../protocol/messages.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { PeersEvents } from '../peers.events.js';
-import { CatchingUp } from './mining-pause.js';
-import { Sync } from './sync-scheduler.js';
+import { MiningPause } from './mining-pause.js';
+import { SyncScheduler } from './sync-scheduler.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 import { decodeBlock } from '../../../../consensus/block.js';
 
@@ -30,8 +30,8 @@ describe('Sync without progress', () => {
   let links: PeerLink[];
   let blamed: string[];
   let catchingUp: boolean[];
-  let sync: Sync;
-  let pause: CatchingUp;
+  let sync: SyncScheduler;
+  let pause: MiningPause;
   beforeEach(() => {
     clock = new VirtualClock();
     net = new MemoryNetwork(clock, new SeededRandom(1));
@@ -44,8 +44,8 @@ describe('Sync without progress', () => {
       blame: (peer, { code }) => void blamed.push(`${peer.nodeId} ${code}`),
     });
     wiring.get(PeersEvents).on('catchingUp', (isCatchingUp) => void catchingUp.push(isCatchingUp));
-    sync = wiring.get(Sync);
-    pause = wiring.get(CatchingUp);
+    sync = wiring.get(SyncScheduler);
+    pause = wiring.get(MiningPause);
   });
   afterEach(() => {
     sync.stop();

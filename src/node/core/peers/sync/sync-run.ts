@@ -10,9 +10,9 @@ import type { ExtensionSlot } from '../extension/peer-extension.js';
 import type { HeaderBranch } from '../header-sync.js';
 import type { Peer } from '../peer.js';
 import { BlockDownload, type DownloadResult, type StopReason } from './block-download.js';
-import type { CatchingUp } from './mining-pause.js';
+import type { MiningPause } from './mining-pause.js';
 import type { HeaderLimits } from './header-limits.js';
-import type { Lag } from './lag-detector.js';
+import type { LagDetector } from './lag-detector.js';
 import type { RequestTuner } from './request-tuner.js';
 
 const LOG_EVERY_MS = 5_000;
@@ -36,7 +36,7 @@ const GIVE_WAY_BLOCKS = 320;
  */
 export type SyncResult = 'advanced' | 'declined' | 'failed';
 
-/** How a run takes turns with the other runs of Sync. */
+/** How a run takes turns with the other runs of SyncScheduler. */
 export interface RunTurns {
   /** Reports that the peer's headers have shown more work than our chain has. */
   claimBacked(): void;
@@ -61,8 +61,8 @@ export interface SyncRunDeps {
   readonly log: Logger;
   readonly lines: LogLimiter;
   readonly tuner: RequestTuner;
-  readonly catchingUp: CatchingUp;
-  readonly lag: Lag;
+  readonly pause: MiningPause;
+  readonly lag: LagDetector;
   readonly penalties: Penalties;
   readonly extension: ExtensionSlot;
   readonly headerLimits: HeaderLimits;

@@ -19,14 +19,14 @@ import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
 import { createBlock } from '../../../../consensus/block.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { PeersEvents, type SyncState } from '../peers.events.js';
-import { CatchingUp } from './mining-pause.js';
+import { MiningPause } from './mining-pause.js';
 import { MAX_FAILURES } from './peer-chooser.js';
-import { Sync } from './sync-scheduler.js';
+import { SyncScheduler } from './sync-scheduler.js';
 import { LIMITS, decodeHashes, decodeTip, encodeTip } from '../protocol/wire.js';
 
 const LIE = { length: 1_000_000, chainWork: 2n ** 200n, hash: 'ab'.repeat(32) };
 
-describe('Sync', () => {
+describe('SyncScheduler', () => {
   let clock: VirtualClock;
   let net: MemoryNetwork;
   let ours: TestChain;
@@ -36,8 +36,8 @@ describe('Sync', () => {
   let tooNew: string[];
   let states: SyncState[];
   let logged: string[];
-  let sync: Sync;
-  let pause: CatchingUp;
+  let sync: SyncScheduler;
+  let pause: MiningPause;
   beforeEach(() => {
     clock = new VirtualClock();
     net = new MemoryNetwork(clock, new SeededRandom(1));
@@ -51,8 +51,8 @@ describe('Sync', () => {
       blame: (peer, { code }) => void (code === 'time-too-new' ? tooNew : blamed).push(`${peer.nodeId} ${code}`),
     });
     wiring.get(PeersEvents).on('sync', (state) => void states.push(state));
-    sync = wiring.get(Sync);
-    pause = wiring.get(CatchingUp);
+    sync = wiring.get(SyncScheduler);
+    pause = wiring.get(MiningPause);
   });
   afterEach(() => {
     sync.stop();
@@ -360,7 +360,7 @@ describe('Sync', () => {
 
   it.each([-3 * 3_600_000, -50_000])('retries a failed peer even if the clock jumps by %i ms', async (jumpMs) => {
     sync = wireSync({ chain: ours.chain, clock, peers: () => links.map(({ peer }) => peer), blame: () => {} }).get(
-      Sync,
+      SyncScheduler,
     );
     acceptBatch(theirs.chain, mineChain(theirs.chain.genesis, 5).blocks);
     const { peer, remote } = add('slow to wake', {});

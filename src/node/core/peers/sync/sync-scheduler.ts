@@ -16,12 +16,12 @@ import { PeersEvents, type SyncState } from '../peers.events.js';
 import { WireError } from '../protocol/messages.js';
 import { PEERS_LOG } from '../reports/peers-log.js';
 import { failureOf } from '../sessions/failure.js';
-import { CatchingUp } from './mining-pause.js';
-import { FirstSync } from './startup-grace.js';
+import { MiningPause } from './mining-pause.js';
+import { StartupGrace } from './startup-grace.js';
 import { HeaderLimits } from './header-limits.js';
-import { Lag, type LagStatus } from './lag-detector.js';
+import { LagDetector, type LagStatus } from './lag-detector.js';
 import { RequestTuner } from './request-tuner.js';
-import { MAX_FAILURES, SyncQueue } from './peer-chooser.js';
+import { MAX_FAILURES, PeerChooser } from './peer-chooser.js';
 import { SyncRun, type SyncResult } from './sync-run.js';
 import { UnbackedClaims } from './unbacked-claims.js';
 
@@ -57,7 +57,7 @@ export interface SyncStatus extends LagStatus {
  * queried in parallel.
  */
 @Injectable()
-export class Sync {
+export class SyncScheduler {
   #state: SyncState = 'idle';
   /** All runs, oldest first. */
   readonly #runs = new Set<SyncRun>();
@@ -68,9 +68,9 @@ export class Sync {
   #startedAtMs = -Infinity;
   #retry: Timer | undefined;
   #extraRunTimer: Timer | undefined;
-  readonly #queue = new SyncQueue();
+  readonly #chooser = new PeerChooser();
   readonly #unbacked: UnbackedClaims;
-  readonly #firstSync: FirstSync;
+  readonly #grace: StartupGrace;
   readonly #tuner = new RequestTuner();
   #failedRuns = 0;
   #stopped = false;
@@ -79,8 +79,8 @@ export class Sync {
     private readonly chain: ChainService,
     private readonly peers: PeerTable,
     private readonly catchUp: CatchUp,
-    private readonly catchingUp: CatchingUp,
-    private readonly lag: Lag,
+    private readonly pause: MiningPause,
+    private readonly lag: LagDetector,
     private readonly penalties: Penalties,
     private readonly extension: ExtensionSlot,
     private readonly events: PeersEvents,
@@ -89,7 +89,7 @@ export class Sync {
     private readonly lines: LogLimiter,
   ) {
     this.#unbacked = new UnbackedClaims(clock);
-    this.#firstSync = new FirstSync(
+    this.#grace = new StartupGrace(
       chain,
       clock,
       (peer) => this.#isWorthwhile(peer),
@@ -106,7 +106,7 @@ export class Sync {
   get hasBetterPeer(): boolean {
     for (const peer of this.peers.all) {
       const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
-      const isCredible = this.#queue.isPromising(peer) && this.#unbacked.countAgainst(peer) < MAX_FAILURES;
+      const isCredible = this.#chooser.isPromising(peer) && this.#unbacked.countAgainst(peer) < MAX_FAILURES;
       if (isBetter && isCredible && this.#isWorthwhile(peer)) return true;
     }
     return false;
@@ -138,13 +138,13 @@ export class Sync {
    * later.
    */
   consider(peer: Peer): void {
-    this.#firstSync.consider(peer);
+    this.#grace.consider(peer);
     if (this.#hasCapacity() && this.#isWaiting(peer)) this.#start(peer);
   }
 
   /** Considers all peers again, including those whose runs failed. Used by GET /sync. */
   restart(): void {
-    this.#queue.forget();
+    this.#chooser.forget();
     this.#considerAll();
   }
 
@@ -156,11 +156,11 @@ export class Sync {
 
   stop(): void {
     this.#stopped = true;
-    this.#firstSync.end();
+    this.#grace.end();
     this.#retry?.cancel();
     this.#extraRunTimer?.cancel();
     for (const run of this.#runs) run.stop();
-    this.catchingUp.end();
+    this.pause.end();
   }
 
   /** Returns the oldest run whose peer's claim is believed. */
@@ -173,10 +173,10 @@ export class Sync {
     this.#retry = undefined;
     const nowMs = this.clock.monotonicMs();
     const candidates = this.peers.all.filter((peer) => this.#isWorthwhile(peer) && !this.#isRunning(peer));
-    const next = this.#queue.next(candidates, nowMs);
+    const next = this.#chooser.next(candidates, nowMs);
     if (next !== undefined) this.consider(next);
     else if (candidates.length > 0) {
-      this.#retry = this.clock.after(this.#queue.waitMs(candidates, nowMs), () => this.#considerAll());
+      this.#retry = this.clock.after(this.#chooser.waitMs(candidates, nowMs), () => this.#considerAll());
     }
   }
 
@@ -191,7 +191,7 @@ export class Sync {
 
   /** Reports whether the peer is worth syncing with, is due, and is not already part of a run. */
   #isWaiting(peer: Peer): boolean {
-    return this.#isWorthwhile(peer) && !this.#isRunning(peer) && this.#queue.isDue(peer, this.clock.monotonicMs());
+    return this.#isWorthwhile(peer) && !this.#isRunning(peer) && this.#chooser.isDue(peer, this.clock.monotonicMs());
   }
 
   #hasCapacity(): boolean {
@@ -206,13 +206,13 @@ export class Sync {
   }
 
   #start(peer: Peer): void {
-    const { catchingUp, chain, clock, extension, lag, lines, log, penalties } = this;
+    const { pause, chain, clock, extension, lag, lines, log, penalties } = this;
     // Only a run that starts alone may get an extended timeout. Additional runs get the base timeout.
-    const timeoutMs = this.#queue.timeoutMs(peer, this.#runs.size > 0);
+    const timeoutMs = this.#chooser.timeoutMs(peer, this.#runs.size > 0);
     const othersWait = (): boolean => this.#runs.size >= MAX_HEADER_RUNS && this.#othersWait(() => false);
-    const isArriving = (sender: Peer): boolean => this.#firstSync.senders.includes(sender);
+    const isArriving = (sender: Peer): boolean => this.#grace.senders.includes(sender);
     const run: SyncRun = new SyncRun({
-      ...{ peer, catchingUp, chain, clock, extension, isArriving, lag, lines, log, penalties },
+      ...{ peer, pause, chain, clock, extension, isArriving, lag, lines, log, penalties },
       tuner: this.#tuner,
       headerLimits: new HeaderLimits(clock, timeoutMs, othersWait, () => isArriving(peer)),
       turns: {
@@ -240,7 +240,7 @@ export class Sync {
         const result = this.chain.node(run.target) === undefined ? ofRun : 'advanced';
         if (result === 'failed') this.#failedRuns++;
         if (result !== 'advanced' && !run.isBacked) this.#unbacked.add(peer);
-        this.#queue.record(peer, result, this.clock.monotonicMs());
+        this.#chooser.record(peer, result, this.clock.monotonicMs());
         this.#finish(run);
       })
       .catch((error: unknown) => this.log.error({ err: error }, 'Failed to finish a sync'));
@@ -298,14 +298,14 @@ export class Sync {
     if (this.#background === run) this.#background = undefined;
     if (this.#stopped) return;
     this.#stateChanged();
-    if (this.#main === undefined) this.catchingUp.end();
+    if (this.#main === undefined) this.pause.end();
     this.#considerAll();
   }
 
   #stateChanged(): void {
     const unproven = [...this.#runs].filter((run) => !run.isBacked && this.#unbacked.countAgainst(run.peer) === 0);
-    this.#firstSync.update();
-    const { senders } = this.#firstSync;
+    this.#grace.update();
+    const { senders } = this.#grace;
     this.lag.setClaimants(
       unproven.map(({ peer }) => peer),
       senders,
