@@ -81,7 +81,7 @@ describe('createNode', () => {
     const url = await node.app.getUrl();
     const read = async (path: string) => (await (await fetch(url + path)).json()) as Record<string, unknown>;
     await greet(node);
-    await waitFor('the slot is taken', () => node.peers.summary().connected === 1);
+    await waitFor('the slot is taken', () => node.peers.views.summary().connected === 1);
     const [before, readiness] = [await read('/status'), await read('/health/ready')];
     const stranger = connectGrpcPeer(`127.0.0.1:${node.config.node.p2pPort}`, paramsOf(node.config), {}, 'stranger');
     await expect(stranger).rejects.toThrow('no free slot');

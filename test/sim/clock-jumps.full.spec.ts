@@ -18,7 +18,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
   });
   afterEach(() => net.close());
 
-  const isConnected = (name: string): boolean => net.node(name).peers.summary().connected === 2;
+  const isConnected = (name: string): boolean => net.node(name).peers.views.summary().connected === 2;
 
   it('keeps its sessions and reports correct latencies', async () => {
     net.jumpClock('n3', jumpMs);
@@ -26,7 +26,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     expect(isConnected('n3')).toBe(true);
     const latencies = net
       .node('n3')
-      .peers.list()
+      .peers.views.list()
       .map(({ latencyMs }) => latencyMs!);
     for (const latencyMs of latencies) expect(latencyMs).toBeLessThan(1_000);
     expect(Math.min(...latencies)).toBeGreaterThan(0);
@@ -35,7 +35,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
   it('redials lost peers as quickly as without the jump', async () => {
     net.partition(['n1', 'n2'], ['n3']);
     await net.pass(10_000);
-    expect(net.node('n3').peers.summary().connected).toBe(0);
+    expect(net.node('n3').peers.views.summary().connected).toBe(0);
     net.jumpClock('n3', jumpMs);
     net.heal();
     await net.until('n3 has its peers', () => isConnected('n3'), 20_000);
@@ -45,7 +45,7 @@ describe.each([-5 * MINUTE_MS, DAY_MS, -DAY_MS])('when the wall clock of a node 
     net.partitionSilently(['n1', 'n2'], ['n3']);
     await net.pass(1_000);
     net.jumpClock('n3', jumpMs);
-    await net.until('the sessions end', () => net.node('n3').peers.summary().connected === 0, 40_000);
+    await net.until('the sessions end', () => net.node('n3').peers.views.summary().connected === 0, 40_000);
     net.heal();
     await net.until('n3 has its peers', () => isConnected('n3'), 20_000);
   });
@@ -140,11 +140,11 @@ describe('when a machine wakes from sleep', () => {
     net.partitionSilently(['n1'], ['n2']);
     // On Linux, monotonic time and timers stop during sleep.
     net.jumpClock('n2', 60 * MINUTE_MS);
-    await net.until('n2 finds its session dead', () => net.node('n2').peers.summary().connected === 0, 4_000);
+    await net.until('n2 finds its session dead', () => net.node('n2').peers.views.summary().connected === 0, 4_000);
     await net.pass(2 * MINUTE_MS);
     net.heal();
     net.jumpClock('n2', 60 * MINUTE_MS);
-    await net.until('n2 has its peer', () => net.node('n2').peers.summary().connected === 1, 4_000);
+    await net.until('n2 has its peer', () => net.node('n2').peers.views.summary().connected === 1, 4_000);
   });
 });
 

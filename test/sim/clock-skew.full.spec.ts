@@ -60,7 +60,7 @@ describe('a node whose clock is wrong', () => {
 
   const member = (name: string): Member => members.get(name)!;
   const nodes = (): Node[] => [...members.values()].map(({ node }) => node);
-  const isMeshed = ({ peers }: Node): boolean => peers.summary().connected === NAMES.length - 1;
+  const isMeshed = ({ peers }: Node): boolean => peers.views.summary().connected === NAMES.length - 1;
   const tipOf = (name: string): string => member(name).node.chain.tip.hash;
   const tips = (names: readonly string[] = NAMES): Set<string> => new Set(names.map(tipOf));
   const mine = (name: string, blocks: number): Promise<unknown> =>
@@ -79,7 +79,7 @@ describe('a node whose clock is wrong', () => {
   const expectNoPenalties = (): void => {
     for (const { node, log } of members.values()) {
       expect(isMeshed(node)).toBe(true);
-      expect(node.peers.list().map(({ score }) => score)).toEqual(Array(NAMES.length - 1).fill(0));
+      expect(node.peers.views.list().map(({ score }) => score)).toEqual(Array(NAMES.length - 1).fill(0));
       expect(log.filter(({ msg, level }) => level >= 50 || /misbehaved|Disconnected/.test(msg))).toEqual([]);
     }
   };

@@ -103,7 +103,7 @@ export const eclipse: Scenario = {
     const peersOf = (name: string): (string | null)[] =>
       net
         .node(name)
-        .peers.list()
+        .peers.views.list()
         .flatMap((peer) => (peer.connected ? peer.id : []));
     // Makes the other honest nodes unreachable, so that n1 is the victim's only honest peer.
     for (const name of names.slice(1)) net.link(VICTIM, name, UNREACHABLE);

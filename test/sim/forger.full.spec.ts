@@ -94,7 +94,7 @@ describe('when a forger has a much longer branch than the final chain', () => {
     await net.kill('dave');
     net.partition(['alice', 'bob'], ['carol', 'dave']);
     await net.restart('dave');
-    await net.until('dave connects to carol', () => net.node('dave').peers.summary().connected === 1);
+    await net.until('dave connects to carol', () => net.node('dave').peers.views.summary().connected === 1);
     await net.pass(60_000);
     expect(isKept('dave', paid)).toBe(true);
     net.heal();
@@ -128,9 +128,9 @@ describe('when a forger has a much longer branch than the final chain', () => {
     for (const name of MEMBERS) expect(isKept(name, paid)).toBe(true);
     expect(net.node('old').chain.tip.height).toBeGreaterThan(FORGED);
     for (const node of net.nodes) {
-      expect(node.peers.list().filter(({ connected }) => connected)).toHaveLength(3);
-      expect(node.peers.list().filter(({ score }) => score > 0)).toEqual([]);
-      const named = node.peers.list().filter(({ problem }) => problem?.includes('a different branch') === true);
+      expect(node.peers.views.list().filter(({ connected }) => connected)).toHaveLength(3);
+      expect(node.peers.views.list().filter(({ score }) => score > 0)).toEqual([]);
+      const named = node.peers.views.list().filter(({ problem }) => problem?.includes('a different branch') === true);
       expect(named.map(({ id: name }) => name)).toEqual(MEMBERS.includes(node.config.node.nodeId) ? ['old'] : []);
     }
   });

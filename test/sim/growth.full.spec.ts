@@ -17,7 +17,7 @@ describe(`a network that grows through one address (seed ${SEED})`, () => {
   const peersOf = (name: string): string[] =>
     net
       .node(name)
-      .peers.list()
+      .peers.views.list()
       .flatMap(({ connected, id }) => (connected ? id! : []));
   const isWhole = (): boolean => {
     const reached = new Set(names().slice(0, 1));

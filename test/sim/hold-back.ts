@@ -90,7 +90,7 @@ export const drip: Scenario = {
           },
         }),
     );
-    await net.until('the attackers are connected', () => newcomer.peers.summary().connected === attackers.length);
+    await net.until('the attackers are connected', () => newcomer.peers.views.summary().connected === attackers.length);
     await net.pass(2_000);
     const helper = await net.add('helper', { bootstrap: ['n1', 'newcomer'] });
     await net.until('the newcomer has all blocks', () => newcomer.chain.tip.hash === chain.tip.hash, 30_000);

@@ -13,14 +13,14 @@ describe('a node that can dial but not be dialled', () => {
   afterEach(() => net.close());
 
   it('has no known address, and only outbound sessions', () => {
-    const sessions = net.node('hidden').peers.list();
+    const sessions = net.node('hidden').peers.views.list();
     expect(sessions.map(({ direction }) => direction)).toEqual(['outbound', 'outbound', 'outbound']);
     for (const name of ['n1', 'n2', 'n3']) {
       const { peers } = net.node(name);
-      expect(peers.list().filter(({ id }) => id === 'hidden')).toMatchObject([
+      expect(peers.views.list().filter(({ id }) => id === 'hidden')).toMatchObject([
         { direction: 'inbound', connected: true },
       ]);
-      expect(peers.list().some(({ address }) => address.startsWith('hidden:'))).toBe(false);
+      expect(peers.views.list().some(({ address }) => address.startsWith('hidden:'))).toBe(false);
     }
   });
 
@@ -53,7 +53,7 @@ describe('a node that can dial but not be dialled', () => {
     const id = await net.post('hidden', 'written alone');
     await net.mine('hidden', 2_100);
     await net.pass(3_600_000);
-    expect(net.nodes.map(({ peers }) => peers.summary().connected)).toEqual([2, 2, 2, 0]);
+    expect(net.nodes.map(({ peers }) => peers.views.summary().connected)).toEqual([2, 2, 2, 0]);
     net.heal();
     await net.converged(undefined, 30_000);
     expect(net.node('n1').chain.tip.height).toBe(2_110);

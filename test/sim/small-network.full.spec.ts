@@ -43,7 +43,7 @@ describe('a small network', () => {
     await net.meshed(5_000);
     for (const { config, peers } of net.nodes) {
       const others = net.nodes.map((other) => other.config.node.nodeId).filter((id) => id !== config.node.nodeId);
-      const connected = peers.list().flatMap((peer) => (peer.connected ? peer.id! : []));
+      const connected = peers.views.list().flatMap((peer) => (peer.connected ? peer.id! : []));
       expect(connected.sort()).toEqual(others);
     }
   });
@@ -179,6 +179,6 @@ describe('a small network', () => {
     await net.clock.advance(10 * 60_000);
     expect([...states]).toEqual([]);
     expect(net.nodes.map(({ chain }) => chain.tip.hash)).toEqual(Array(4).fill(tip.hash));
-    expect(net.nodes.map(({ peers }) => peers.summary().connected)).toEqual([3, 3, 3, 3]);
+    expect(net.nodes.map(({ peers }) => peers.views.summary().connected)).toEqual([3, 3, 3, 3]);
   });
 });

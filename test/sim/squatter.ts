@@ -37,7 +37,7 @@ export const squatting: Scenario = {
     await grow(stage, names);
     const isMeshed = (): boolean =>
       net.nodes.every(({ peers }) => {
-        const keys = new Set(peers.list().flatMap(({ key, connected }) => (connected ? key : [])));
+        const keys = new Set(peers.views.list().flatMap(({ key, connected }) => (connected ? key : [])));
         return net.nodes.every((other) => other.peers === peers || keys.has(other.peers.key));
       });
     await net.until('all honest nodes are connected to each other', isMeshed);

@@ -52,7 +52,7 @@ describe('nodes that have no optional features, or speak a newer protocol', () =
     await net.converged();
     for (const node of net.nodes) {
       expect(node.peers.controls.bans()).toEqual([]);
-      expect(node.peers.list().map(({ score }) => score)).toEqual(Array(node.peers.list().length).fill(0));
+      expect(node.peers.views.list().map(({ score }) => score)).toEqual(Array(node.peers.views.list().length).fill(0));
       expect(await total(node, 'minichain_peer_misbehaviour_total')).toBe(0);
       expect(await total(node, 'minichain_peer_messages_dropped_total')).toBe(0);
       expect(await total(node, 'minichain_peer_unknown_messages_total')).toBeGreaterThan(100);

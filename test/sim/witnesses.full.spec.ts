@@ -94,7 +94,9 @@ it('a reconnected witness does not sign its own branch while it fetches the bett
   for (const other of ['bob', 'carol']) net.link('alice', other, { latencyMs: [800, 800] });
   net.heal();
   const alice = net.node('alice');
-  await net.until('alice learns of the better chain', () => alice.peers.list().some(({ connected }) => connected));
+  await net.until('alice learns of the better chain', () =>
+    alice.peers.views.list().some(({ connected }) => connected),
+  );
   // A node needs this long to determine whether it is cut off.
   await net.pass(1_100);
   expect(alice.chain.entries.find(own)).toBeDefined();

@@ -100,7 +100,7 @@ export function openHost(net: MemoryNetwork, name: string, options: HostOptions 
     address,
     peers,
     connected: () =>
-      peers
+      peers.views
         .list()
         .flatMap((peer) => (peer.connected && peer.id !== null ? peer.id : []))
         .sort(),
@@ -127,7 +127,7 @@ export async function greet(
   peer.dial(host.address);
   peer.sayHello(host.chain.genesis, host.chain.genesis, hello);
   const isAdmitted = (): boolean =>
-    host.peers.list().some(({ key, connected }) => connected && key === peer.key.id) && peer.count('proof') > 0;
+    host.peers.views.list().some(({ key, connected }) => connected && key === peer.key.id) && peer.count('proof') > 0;
   await waitUntil(net, isAdmitted, `${name} is greeted`);
   return peer;
 }

@@ -107,7 +107,7 @@ export function* noSyncStuck({ nodes }: SimNetwork): Iterable<string> {
 export async function* boundedMemory({ nodes, clock }: SimNetwork): AsyncIterable<string> {
   let sessions = 0;
   for (const node of nodes) {
-    const { connected } = node.peers.summary();
+    const { connected } = node.peers.views.summary();
     sessions += connected;
     const registry = node.app.get<Registry>(REGISTRY);
     const bounds = {

@@ -357,7 +357,7 @@ export class SimNetwork {
   /** Waits until every node has a session with every other one. */
   async meshed(limitMs?: number): Promise<void> {
     const isMeshed = (): boolean =>
-      this.nodes.every(({ peers }) => peers.summary().connected === this.nodes.length - 1);
+      this.nodes.every(({ peers }) => peers.views.summary().connected === this.nodes.length - 1);
     await this.until('every node is connected to every other', isMeshed, limitMs);
   }
 
@@ -542,6 +542,6 @@ function stateOf({ app, chain, mempool, peers }: Node): string {
   const { finalBlock, listSummary, summary } = app.get(MemberStatus);
   const final =
     finalBlock === undefined ? '' : `final ${finalBlock.height} (${summary}), list ${JSON.stringify(listSummary)}, `;
-  const connected = peers.list().flatMap((peer) => (peer.connected ? peer.id : []));
+  const connected = peers.views.list().flatMap((peer) => (peer.connected ? peer.id : []));
   return `height ${height}, tip ${hash.slice(-8)}, ${final}${mempool.size} pending, sync ${peers.syncStatus().state}, peers ${connected.join(' ')}`;
 }

@@ -44,7 +44,7 @@ export class WorldwideSimulation {
 
   /** Median number of sessions per node. */
   get sessions(): number {
-    const counts = this.#net.nodes.map(({ peers }) => peers.summary().connected).sort((a, b) => a - b);
+    const counts = this.#net.nodes.map(({ peers }) => peers.views.summary().connected).sort((a, b) => a - b);
     return counts[Math.floor(counts.length / 2)]!;
   }
 

@@ -60,7 +60,7 @@ export const CASES = {
     // The direct presence messages expire meanwhile.
     await net.pass(6_000);
     assert.deepEqual(
-      net.nodes.map(({ peers }) => peers.summary().connected),
+      net.nodes.map(({ peers }) => peers.views.summary().connected),
       [1, 2, 2, 2, 1],
     );
     assert.ok(

@@ -11,9 +11,11 @@ const alone: StatusDeps['peers'] = {
   key: 'ab'.repeat(32),
   clockProblem: 'clock: ahead',
   tips: [],
-  summary: () => ({ connected: 1, known: 4, problem: null }),
-  describeBans: () => [],
-  describeLimits: () => [],
+  views: {
+    summary: () => ({ connected: 1, known: 4, problem: null }),
+    describeBans: () => [],
+    describeLimits: () => [],
+  },
   syncStatus: () => ({
     state: 'idle',
     progress: 1,

@@ -18,7 +18,7 @@ describe('Discovery', () => {
     const { peers } = await clock.during('a response', request);
     return peers.map(({ address }) => address);
   };
-  const known = (host: PeersHost): string[] => host.peers.list().map(({ address }) => address);
+  const known = (host: PeersHost): string[] => host.peers.views.list().map(({ address }) => address);
 
   it('builds a full mesh from nodes that know only one bootstrap node', async () => {
     const members = ['a', 'b', 'c', 'd', 'e', 'f'].map((name) =>
@@ -93,7 +93,7 @@ describe('Discovery', () => {
       attacker.session.notify({ $case: 'peers', value: { peers } });
     }
     await clock.advance(1_000);
-    expect(host.peers.summary().known).toBeLessThanOrEqual(1_001);
+    expect(host.peers.views.summary().known).toBeLessThanOrEqual(1_001);
     const honest = await greet(net, host, 'honest');
     open('found');
     honest.session.notify({ $case: 'peers', value: { peers: [{ address: 'found:9000' }] } });

@@ -161,14 +161,14 @@ describe('Gossip', () => {
       finder.peers.announce(finder.chain.validator.verify(mineOn(finder.chain.tip, Array(100).fill('x'.repeat(500)))));
       await clock.until('the other node has the rest', () => other.chain.tip.height >= 12, 60_000);
       await clock.advance(60_000);
-      expect(other.peers.list().find(({ id }) => id === 'a')).toMatchObject({ connected: true, score: 0 });
+      expect(other.peers.views.list().find(({ id }) => id === 'a')).toMatchObject({ connected: true, score: 0 });
     });
 
     it('sends the new tip as soon as an announced block is stored', async () => {
       const [finder, other] = (await mesh('a', 'b')) as [PeersHost, PeersHost];
       const block = finder.chain.validator.verify(mineOn(finder.chain.genesis));
       finder.peers.announce(block);
-      const tipAtOther = (): unknown => other.peers.list().find(({ id }) => id === 'a')?.tip;
+      const tipAtOther = (): unknown => other.peers.views.list().find(({ id }) => id === 'a')?.tip;
       await clock.advance(100);
       expect(tipAtOther()).toBe(finder.chain.genesis.hash);
       accept(finder.chain, block);
@@ -282,7 +282,7 @@ describe('Gossip', () => {
       });
       const block = mineOn(host.chain.genesis);
       await expect(announce(sender, block)).rejects.toThrow('timeout');
-      expect(host.peers.list()[0]).toMatchObject({ connected: true, score: 0 });
+      expect(host.peers.views.list()[0]).toMatchObject({ connected: true, score: 0 });
       expect((await announce(sender, block)).result).toBe(Verdict_Result.RESULT_ACCEPTED);
     });
 
@@ -379,7 +379,7 @@ describe('Gossip', () => {
       );
       await clock.until('the node has the remaining entries', () => host.mempool.size === kept.length, 1_000);
       expect(gone.some(({ id }) => host.mempool.has(id))).toBe(false);
-      expect(host.peers.list()[0]!.score).toBe(0);
+      expect(host.peers.views.list()[0]!.score).toBe(0);
     });
 
     it('stops requesting if the peer responds with other entries, with none, or with one at a time', async () => {
@@ -409,7 +409,7 @@ describe('Gossip', () => {
       // The list has two pages, and each is requested at most once.
       expect([other, none, one].map((peer) => peer.count('getTransactions'))).toEqual([1, 2, 2]);
       expect(host.mempool.size).toBe(2);
-      const scores = new Map(host.peers.list().map(({ id, score }) => [id, score]));
+      const scores = new Map(host.peers.views.list().map(({ id, score }) => [id, score]));
       expect([...scores.values()].filter((score) => score > 0)).toHaveLength(1);
       expect(scores.get('other')).toBeGreaterThan(15);
     });
@@ -455,7 +455,7 @@ describe('Gossip', () => {
       peer.session.notify({ $case: 'newTransactions', value: transactionsMessage(item) });
       await clock.advance(200);
       expect(host.mempool.size).toBe(0);
-      expect(host.peers.list()[0]!.score).toBe(0);
+      expect(host.peers.views.list()[0]!.score).toBe(0);
     });
 
     it('serves entries by id, and rejects a request with too many ids', async () => {

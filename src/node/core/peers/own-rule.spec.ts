@@ -35,7 +35,7 @@ describe('peers with different rules', () => {
   };
   const bigBranch = (host: PeersHost, count: number): Block[] =>
     mineChain(host.chain.tip, count, (index) => (index === 0 ? BIG : [])).blocks;
-  const penalised = (): unknown[] => hosts.flatMap(({ peers }) => peers.list().filter(({ score }) => score > 0));
+  const penalised = (): unknown[] => hosts.flatMap(({ peers }) => peers.views.list().filter(({ score }) => score > 0));
   const logInto = (lines: string[]): HostOptions => ({
     log: pino({ level: 'info' }, { write: (line) => void lines.push(JSON.parse(line).msg) }),
   });

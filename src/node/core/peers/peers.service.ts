@@ -22,8 +22,7 @@ import type { KeyId } from './protocol/node-key.js';
 import { BlockReports } from './reports/block-reports.js';
 import { ClockWatch } from './reports/clock-watch.js';
 import { PeerControls } from './rest/peer-controls.js';
-import type { BanningPeer } from './rest/peers-schemas.js';
-import { PeerViews, type PeerView, type PeersSummary } from './rest/peer-view.js';
+import { PeerViews, type PeerView } from './rest/peer-view.js';
 import type { Channel } from './sessions/channel.js';
 import type { Session } from './sessions/session.js';
 import { BlockRepair } from './sync/block-repair.js';
@@ -53,7 +52,7 @@ export class PeersService implements Service {
     private readonly repair: BlockRepair,
     private readonly health: HealthChecks,
     private readonly clockWatch: ClockWatch,
-    private readonly views: PeerViews,
+    readonly views: PeerViews,
     readonly controls: PeerControls,
     private readonly extension: ExtensionSlot,
     events: PeersEvents,
@@ -129,23 +128,6 @@ export class PeersService implements Service {
 
   list(): PeerView[] {
     return this.views.list();
-  }
-
-  /** Lists the nodes that have banned this node, as far as it knows. */
-  bannedBy(): BanningPeer[] {
-    return this.views.bannedBy();
-  }
-
-  describeBans(): string[] {
-    return this.views.describeBans();
-  }
-
-  describeLimits(): string[] {
-    return this.views.describeLimits();
-  }
-
-  summary(): PeersSummary {
-    return this.views.summary();
   }
 
   /** Describes the problem with this node's clock, or undefined if there is none. */

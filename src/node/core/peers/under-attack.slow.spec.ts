@@ -21,7 +21,7 @@ describe('A node under attack', () => {
   onHostNetwork((network) => ({ clock, net, open } = network));
 
   const scoreOf = (host: PeersHost, name: string): number | undefined =>
-    host.peers.list().find(({ id }) => id === name)?.score;
+    host.peers.views.list().find(({ id }) => id === name)?.score;
   const announce = async (peer: ScriptedPeer, host: PeersHost, block: Block): Promise<string> => {
     const body: Body = {
       $case: 'newBlock',
@@ -115,7 +115,7 @@ describe('A node under attack', () => {
         attacker.session.notify({ $case: 'peers', value: { peers } });
       }
       await clock.advance(100);
-      expect(host.peers.summary().known).toBeLessThanOrEqual(201);
+      expect(host.peers.views.summary().known).toBeLessThanOrEqual(201);
       expect([host.connected(), scoreOf(host, 'liar')]).toEqual([['liar'], 0]);
     });
 

@@ -102,7 +102,7 @@ describe('a node that starts with a rule of its own', () => {
     const mined = node.miner.mine(1);
     await net.pass(4_000);
     expect(reasons()).toContain('rules: ');
-    expect([tips, node.peers.summary().connected]).toEqual([[], 0]);
+    expect([tips, node.peers.views.summary().connected]).toEqual([[], 0]);
 
     const [block] = await net.clock.during('the node mines', mined);
     expect([block!.parent!.hash, tips]).toEqual([hamTip, [block!.hash]]);

@@ -33,7 +33,7 @@ describe('a bootstrap name that resolves to several addresses', () => {
   const open = (index: number, options: HostOptions = {}): PeersHost =>
     openHost(ip(index), { nodeId: `node-${index}`, bootstrap: [SEED], advertised: ':9000', ...options });
   const isMeshed = (): boolean => hosts.every((host) => host.connected().length === hosts.length - 1);
-  const addresses = (host: PeersHost): string[] => host.peers.list().map(({ address }) => address);
+  const addresses = (host: PeersHost): string[] => host.peers.views.list().map(({ address }) => address);
 
   it('connects nodes that know only the name and are among its addresses', async () => {
     net.names.set('seed', [1, 2, 3, 4, 5].map(ip));
@@ -84,7 +84,7 @@ describe('a bootstrap name that resolves to several addresses', () => {
     net.names.set('seed', [ip(2)]);
     const [one, two] = [open(1), open(2, { bootstrap: [] })];
     await clock.until('they are connected', isMeshed, 10_000);
-    expect(one.peers.list()).toMatchObject([{ id: 'node-2', connected: true, direction: 'outbound' }]);
+    expect(one.peers.views.list()).toMatchObject([{ id: 'node-2', connected: true, direction: 'outbound' }]);
     two.close();
     net.drop(ip(2));
     hosts.pop();

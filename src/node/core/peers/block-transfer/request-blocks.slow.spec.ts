@@ -19,13 +19,13 @@ async function setUp(positions: readonly number[]) {
   const peer = new ScriptedPeer(net.net, 'peer', { ...serving(chain), getBlocks: () => response });
   peer.dial(addressOf('a'));
   peer.sayHello(chain.genesis);
-  await net.until('the peer is connected', () => peers.summary().connected === 1);
+  await net.until('the peer is connected', () => peers.views.summary().connected === 1);
   const fetch = async (query: BlockQuery): Promise<void> => {
     let isDone = false;
     void host.fetchBlocks([...host.peers()][0]!, query).then(() => (isDone = true));
     await net.until('the fetch has ended', () => isDone);
   };
-  const score = (): number => peers.list()[0]!.score;
+  const score = (): number => peers.views.list()[0]!.score;
   return { net, chain, hashes: blocks.map(({ hash }) => hash), fetch, score };
 }
 

@@ -44,7 +44,7 @@ describe('Compact blocks', () => {
     return clock.during('the entries are stored', postAll(host.mempool, data));
   };
   const scoreOf = (host: PeersHost, name: string): number | undefined =>
-    host.peers.list().find(({ id }) => id === name)?.score;
+    host.peers.views.list().find(({ id }) => id === name)?.score;
 
   /** Builds a compact announcement that includes no entries. */
   const compact = (block: Block, change: Partial<Compact> = {}): Compact => {

@@ -101,7 +101,7 @@ describe('Connections', () => {
       host.peers.acceptInbound(channel);
       channel.greet(identityOf('x'), host.chain.genesis);
       for (let count = 0; count < 1_000; count++) channel.deliverBytes(UNKNOWN);
-      expect(host.peers.list()).toMatchObject([{ id: 'x', connected: true, score: 0 }]);
+      expect(host.peers.views.list()).toMatchObject([{ id: 'x', connected: true, score: 0 }]);
       expect(channel.sentKinds.filter((kind) => kind === 'unsupported')).toHaveLength(1_000);
       for (let count = 0; count < 1_100 && !channel.isClosed; count++) channel.deliverBytes(UNKNOWN);
       expect(channel.sent.at(-1)!.body).toEqual({
@@ -132,7 +132,7 @@ describe('Connections', () => {
       peer.sayHello(host.chain.genesis);
       await clock.advance(100);
       expect(host.connected()).toEqual(['x']);
-      expect(host.peers.list()[0]!.score).toBe(20);
+      expect(host.peers.views.list()[0]!.score).toBe(20);
     });
 
     it('ends the session if it is malformed', async () => {
@@ -149,7 +149,7 @@ describe('Connections', () => {
       const host = open('a', { bootstrap: ['alias:9000', 'a:9000'] });
       await clock.advance(60_000);
       expect(host.connected()).toEqual([]);
-      expect(host.peers.list()).toEqual([]);
+      expect(host.peers.views.list()).toEqual([]);
     });
   });
 
@@ -162,7 +162,7 @@ describe('Connections', () => {
         ];
         await clock.until('connected', () => a.connected().length === 1 && b.connected().length === 1, 10_000);
         await clock.advance(3_000);
-        const views = [a, b].map((host) => host.peers.list().filter(({ connected }) => connected));
+        const views = [a, b].map((host) => host.peers.views.list().filter(({ connected }) => connected));
         expect(views.map((list) => list.map(({ id }) => id))).toEqual([[b.name], [a.name]]);
         expect(new Set(views.map(([view]) => view!.direction)).size).toBe(2);
         for (const host of hosts.splice(0)) host.close();
@@ -273,7 +273,7 @@ describe('Connections', () => {
       });
       await clock.advance(120_000);
       expect(host.connected()).toEqual(['x']);
-      expect(host.peers.list()[0]!.latencyMs).toBeGreaterThan(0);
+      expect(host.peers.views.list()[0]!.latencyMs).toBeGreaterThan(0);
     });
 
     it('bans a peer that sends a malformed pong', async () => {
@@ -351,7 +351,7 @@ describe('Connections', () => {
       evil.sayHello(host.chain.genesis, host.chain.genesis, { tip: undefined });
       await clock.advance(100);
       expect(evil.closedBecause).toBe('banned: malformed-message');
-      expect(host.peers.bannedBy()).toEqual([]);
+      expect(host.peers.views.bannedBy()).toEqual([]);
     });
 
     it("under an honest node's id does not affect the honest node", async () => {
@@ -380,7 +380,7 @@ describe('Connections', () => {
         const verdict = await clock.during('a verdict', peer.session.request(announcement, 'verdict', 5_000));
         expect(verdict.code).toBe('time-too-new');
       }
-      expect(host.peers.list()[0]).toMatchObject({ connected: true, score: 0 });
+      expect(host.peers.views.list()[0]).toMatchObject({ connected: true, score: 0 });
     });
   });
 

@@ -14,7 +14,7 @@ describe('Dialling', () => {
   onHostNetwork((network) => ({ clock, net, open } = network));
 
   const outbound = ({ peers }: PeersHost): string[] =>
-    peers.list().flatMap(({ direction, id }) => (direction === 'outbound' ? id! : []));
+    peers.views.list().flatMap(({ direction, id }) => (direction === 'outbound' ? id! : []));
   /** Opens a hub, and nodes that dial only the hub. */
   const openStar = async (count: number): Promise<PeersHost> => {
     const hub = open('10.0.0.1', { nodeId: 'hub', maxOutbound: 1 });
@@ -27,7 +27,7 @@ describe('Dialling', () => {
     const hub = await openStar(6);
     const host = open('10.0.2.1', { bootstrap: [hub.address], maxOutbound: 3 });
     await clock.advance(MINUTE_MS);
-    const peers = host.peers.list().filter(({ connected }) => connected);
+    const peers = host.peers.views.list().filter(({ connected }) => connected);
     expect(peers.map(({ learntFrom }) => learntFrom)).toEqual([undefined, 'hub', 'hub']);
   });
 

@@ -34,7 +34,7 @@ describe('An eclipse attack', () => {
   const sendAddresses = (peer: ScriptedPeer, addresses: readonly string[]): void =>
     peer.session.notify({ $case: 'peers', value: { peers: addresses.map((address) => ({ address })) } });
   const outbound = (host: PeersHost): string[] =>
-    host.peers.list().flatMap(({ direction, address }) => (direction === 'outbound' ? address : []));
+    host.peers.views.list().flatMap(({ direction, address }) => (direction === 'outbound' ? address : []));
   const hasBoot = (host: PeersHost): boolean => host.connected().includes('boot');
 
   it('from 40 ports of one host gets only two outbound slots', async () => {
@@ -167,7 +167,7 @@ describe('An eclipse attack', () => {
       await clock.advance(50);
       peer.session.close('next');
     }
-    expect(host.peers.summary().known).toBeGreaterThan(50);
-    expect(host.peers.summary().known).toBeLessThanOrEqual(130);
+    expect(host.peers.views.summary().known).toBeGreaterThan(50);
+    expect(host.peers.views.summary().known).toBeLessThanOrEqual(130);
   });
 });

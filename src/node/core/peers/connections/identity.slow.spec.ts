@@ -25,7 +25,7 @@ describe('The identity of a node', () => {
   onHostNetwork((network) => ({ clock, net, open } = network));
 
   const keysOf = (host: PeersHost): (string | null)[] =>
-    host.peers.list().flatMap(({ key, connected }) => (connected ? key : []));
+    host.peers.views.list().flatMap(({ key, connected }) => (connected ? key : []));
   const areConnected = (a: PeersHost, b: PeersHost): boolean =>
     keysOf(a).includes(b.peers.key) && keysOf(b).includes(a.peers.key);
   const logOf = (): { log: pino.Logger; warnings: () => string[] } => {
@@ -38,7 +38,7 @@ describe('The identity of a node', () => {
     it('keeps its session if the attacker uses its node id and instance nonce', async () => {
       const host = open('a');
       const honest = await greet(net, host, 'x');
-      const listed = host.peers.list()[0]!;
+      const listed = host.peers.views.list()[0]!;
       for (let attempt = 0; attempt < 20; attempt++) {
         const thief = new ScriptedPeer(net, `evil${attempt % 3}`);
         thief.dial(host.address);
@@ -63,7 +63,7 @@ describe('The identity of a node', () => {
       await clock.advance(100);
       expect(thief.closedBecause).toBe('banned: wrong-proof');
       expect(honest.closedBecause).toBeUndefined();
-      expect(host.peers.list().map(({ score }) => score)).toEqual([0]);
+      expect(host.peers.views.list().map(({ score }) => score)).toEqual([0]);
     });
 
     it("is not probed for an attacker that sends no proof, and that attacker's requests are rejected", async () => {
@@ -108,7 +108,7 @@ describe('The identity of a node', () => {
       expect(a.connected()).toContain('b');
       const b = open('b', { bootstrap: [a.address] });
       await clock.until('a and b are connected', () => areConnected(a, b), 5_000);
-      const both = a.peers.list().filter(({ id, connected }) => connected && id === 'b');
+      const both = a.peers.views.list().filter(({ id, connected }) => connected && id === 'b');
       expect(new Set(both.map(({ key }) => key))).toEqual(new Set([keyOf('evil2').id, b.peers.key]));
       expect(asB.closedBecause).toBeUndefined();
     });
@@ -156,7 +156,7 @@ describe('The identity of a node', () => {
     a.peers.events.on('disconnected', ({ nodeId }) => void disconnected.push(nodeId));
     await clock.advance(MINUTE_MS);
     expect(disconnected).toEqual([]);
-    expect(a.peers.list()).toMatchObject([{ id: 'b', key: b.peers.key, connected: true }]);
+    expect(a.peers.views.list()).toMatchObject([{ id: 'b', key: b.peers.key, connected: true }]);
   });
 
   describe('in a copied data directory', () => {

@@ -61,9 +61,9 @@ describe('A node that is turned away', () => {
       expect.stringContaining(cause),
     ]);
     expect(logs.server).toContain(setting);
-    expect(server.peers.describeLimits()).toEqual([expect.stringMatching(`${cause}.*${setting}`)]);
+    expect(server.peers.views.describeLimits()).toEqual([expect.stringMatching(`${cause}.*${setting}`)]);
     expect(logs.laptop.match(/refused us: .*/g)).toEqual([expect.stringContaining(setting)]);
-    expect(laptop.peers.describeLimits()).toEqual([expect.stringMatching(`^${server.address}: .*${setting}`)]);
+    expect(laptop.peers.views.describeLimits()).toEqual([expect.stringMatching(`^${server.address}: .*${setting}`)]);
   });
 
   it.each([
@@ -104,16 +104,16 @@ describe('A node that is turned away', () => {
     for (let index = 0; index < 8; index++) new ScriptedPeer(net, ROUTER).dial(server.address);
     await clock.advance(100);
     expect((await join(server, ROUTER, 'late')).closedBecause).toBe('too many unfinished handshakes');
-    expect(server.peers.describeLimits()).toEqual([expect.stringContaining('too many unfinished handshakes')]);
+    expect(server.peers.views.describeLimits()).toEqual([expect.stringContaining('too many unfinished handshakes')]);
   });
 
   it('is one line in the log of a full node, however many hosts dial, and leaves the status in time', async () => {
     const server = openServer(SERVER, { maxPeers: 1 });
     await fill(server, ['10.0.0.1', ...Array.from({ length: 50 }, (_, index) => `198.${index}.0.1`)]);
     expect(logs.server.match(/Turned away/g)).toHaveLength(1);
-    expect(server.peers.describeLimits()).toEqual([expect.stringContaining('198.49.0.1')]);
+    expect(server.peers.views.describeLimits()).toEqual([expect.stringContaining('198.49.0.1')]);
     await clock.advance(10 * MINUTE_MS);
-    expect(server.peers.describeLimits()).toEqual([]);
+    expect(server.peers.views.describeLimits()).toEqual([]);
   });
 
   it('leaves only the latest three addresses in the status', async () => {
@@ -122,7 +122,7 @@ describe('A node that is turned away', () => {
       server,
       [1, 2, 3, 4].flatMap((n) => Array<string>(4).fill(`198.${n}.0.1`)),
     );
-    const hosts = server.peers.describeLimits().map((text) => /at (\S+),/.exec(text)?.[1]);
+    const hosts = server.peers.views.describeLimits().map((text) => /at (\S+),/.exec(text)?.[1]);
     expect(hosts).toEqual(['198.4.0.1', '198.3.0.1', '198.2.0.1']);
   });
 
@@ -134,6 +134,6 @@ describe('A node that is turned away', () => {
     dialler.session.close('no free slot');
     await clock.advance(1_000);
     expect(logs.server).not.toContain('no free slot');
-    expect(server.peers.describeLimits()).toEqual([]);
+    expect(server.peers.views.describeLimits()).toEqual([]);
   });
 });

@@ -30,7 +30,7 @@ describe('Links', () => {
   const connected = (limitMs?: number): Promise<void> =>
     clock.until('a and b are connected', () => a.connected().length === 1 && b.connected().length === 1, limitMs);
   const refusedAt = (host: PeersHost): (string | null)[] =>
-    host.peers.list().flatMap(({ id, refused }) => (refused ? id : []));
+    host.peers.views.list().flatMap(({ id, refused }) => (refused ? id : []));
 
   it('can be cut and restored twice a second for a minute without penalties', async () => {
     for (let cut = 0; cut < 120; cut++) {
@@ -40,19 +40,19 @@ describe('Links', () => {
       await connected(250);
       await clock.advance(200);
     }
-    expect(BOTH.map((name) => (name === 'a' ? a : b).peers.list().map(({ score }) => score))).toEqual([[0], [0]]);
+    expect(BOTH.map((name) => (name === 'a' ? a : b).peers.views.list().map(({ score }) => score))).toEqual([[0], [0]]);
   });
 
   it('show no reason from the dial that checked the address of an inbound peer', async () => {
     const c = open('c', { bootstrap: [a.address] });
     await clock.advance(20_000);
     a.peers.controls.refuse(c.name);
-    expect(a.peers.list().find(({ id }) => id === c.name)).toMatchObject({ refused: true, problem: null });
+    expect(a.peers.views.list().find(({ id }) => id === c.name)).toMatchObject({ refused: true, problem: null });
   });
 
   it('show no reason from before they were refused, nor from before their last session', async () => {
     const seeker = open('seeker', { bootstrap: ['c:9000'] });
-    const problem = (): string | null | undefined => seeker.peers.list().find(({ id }) => id === 'c')?.problem;
+    const problem = (): string | null | undefined => seeker.peers.views.list().find(({ id }) => id === 'c')?.problem;
     const c = open('c', { bootstrap: [seeker.address] });
     await clock.advance(20_000);
     c.peers.controls.refuse('seeker');
@@ -78,12 +78,12 @@ describe('Links', () => {
     expect(received).toHaveLength(2);
     expect([refusedAt(host), refusedAt(other)]).toEqual([[other.name], []]);
     expect(host.peers.controls.linkOf(other.name)).toEqual({ connected: false, refused: true });
-    expect(host.peers.list().filter(({ id }) => id === other.name)).toHaveLength(1);
+    expect(host.peers.views.list().filter(({ id }) => id === other.name)).toHaveLength(1);
     host.peers.controls.allow(other.name);
     // The nodes reconnect immediately, without waiting for their back-off, which is ten seconds by now.
     await connected(100);
     expect([refusedAt(host), refusedAt(other)]).toEqual([[], []]);
-    expect(other.peers.list().map(({ score }) => score)).toEqual([0]);
+    expect(other.peers.views.list().map(({ score }) => score)).toEqual([0]);
   });
 
   it('are not dialled while they are refused', async () => {
@@ -135,7 +135,7 @@ describe('Links', () => {
   it('can be refused in advance for a node that has never been seen', async () => {
     expect(a.peers.controls.linkOf('stranger')).toBeUndefined();
     a.peers.controls.refuse('stranger');
-    expect(a.peers.list().find(({ id }) => id === 'stranger')).toMatchObject({ address: '', refused: true });
+    expect(a.peers.views.list().find(({ id }) => id === 'stranger')).toMatchObject({ address: '', refused: true });
     const unknownPeer = new ScriptedPeer(net, 'stranger');
     unknownPeer.dial(a.address);
     unknownPeer.sayHello(a.chain.genesis);
@@ -152,7 +152,7 @@ describe('Links', () => {
   it('give a refused node the reason, also when it dials again', async () => {
     a.peers.controls.refuse('b', 'lab', 'the shape');
     await clock.advance(20_000);
-    expect(b.peers.list().map(({ problem }) => problem)).toEqual(['it refused us: the shape']);
+    expect(b.peers.views.list().map(({ problem }) => problem)).toEqual(['it refused us: the shape']);
   });
 
   it('to a learnt address are refused once the node there has identified itself', async () => {
@@ -165,7 +165,7 @@ describe('Links', () => {
     });
     // Node `a` learns the address of `c` from `b`.
     const d = open('d', { bootstrap: ['b:9000', 'c:9000'] });
-    await clock.until('a knows c', () => a.peers.list().some(({ address }) => address === 'c:9000'), 60_000);
+    await clock.until('a knows c', () => a.peers.views.list().some(({ address }) => address === 'c:9000'), 60_000);
     await clock.advance(120_000);
     expect(a.connected()).toEqual(['b', 'd']);
     expect(d.connected()).toEqual(['a', 'b', 'c']);

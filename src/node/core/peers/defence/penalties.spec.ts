@@ -121,7 +121,7 @@ describe('a failed handshake', () => {
       const classmate = new FakeChannel('10.0.0.1');
       host.peers.acceptInbound(classmate);
       classmate.greet(identityOf('ada'), host.chain.genesis);
-      expect(host.peers.list()).toMatchObject([{ id: 'ada', connected: true, score: 0 }]);
+      expect(host.peers.views.list()).toMatchObject([{ id: 'ada', connected: true, score: 0 }]);
     });
 
     it('leads to a ban in a flood', () => {
@@ -158,8 +158,10 @@ describe('a ban', () => {
       /"terms":"until 2026-06-01 01:00:0\d UTC, unless `minichain bans remove b`/,
     );
     expect(ofB.lines.find((line) => line.includes('Disconnected by a: banned'))).toMatch(named);
-    expect(b.peers.bannedBy()).toEqual([{ id: 'a', address: a.address, problem: expect.stringMatching(named) }]);
-    expect(a.peers.summary().problem).toMatch(/^b:9000: this node refuses it: the host b is banned for malformed/);
+    expect(b.peers.views.bannedBy()).toEqual([{ id: 'a', address: a.address, problem: expect.stringMatching(named) }]);
+    expect(a.peers.views.summary().problem).toMatch(
+      /^b:9000: this node refuses it: the host b is banned for malformed/,
+    );
   });
 
   it('is named by both nodes when another node of that host dials, until it is lifted', async () => {
@@ -170,15 +172,15 @@ describe('a ban', () => {
     await clock.advance(60_000);
     const description = `the host b is banned for malformed-message ${termsFor('b')}`;
     const problem = `a:9000: it refused us: banned (${description})`;
-    expect(b.peers.summary().problem).toBe(problem);
+    expect(b.peers.views.summary().problem).toBe(problem);
     for (const { peers } of [a, b])
-      expect(peers.describeBans()).toEqual([expect.stringContaining('minichain bans remove b')]);
+      expect(peers.views.describeBans()).toEqual([expect.stringContaining('minichain bans remove b')]);
     expect(ofB.lines.join('')).toContain(`No peers yet, still trying. ${problem}`);
     const refused = 'Peer refused: the host b is banned for malformed-message';
     expect(ofA.lines.filter((line) => line.includes(refused))).toHaveLength(1);
     a.peers.controls.pardon('b');
     await clock.until('connected', () => b.connected().length === 1);
-    expect(b.peers.bannedBy()).toEqual([]);
+    expect(b.peers.views.bannedBy()).toEqual([]);
   });
 
   it('is named to a node on this machine that returns', () => {

@@ -168,7 +168,7 @@ describe('Entries with a peer that lists its mempool', () => {
     }
     expect(dataOf(mined)).toEqual(dataOf(all));
     expect(peer.count('getMempool')).toBe(2);
-    expect(host.peers.list()[0]).toMatchObject({ connected: true, score: 0 });
+    expect(host.peers.views.list()[0]).toMatchObject({ connected: true, score: 0 });
   });
 
   it('relays the entries of several disconnected blocks in order', async () => {
@@ -200,7 +200,7 @@ describe('Entries with a peer that lists its mempool', () => {
     const source: Source = { tip: nodeOf(mineOn(genesis, ['named']), genesis), pending: lines(1) };
     const blocks = [{ raw: mineOn(genesis, ['other']).bytes }];
     await greet(net, host, 'x', { ...handlersOf(source), getBlocks: () => ({ $case: 'blocks', value: { blocks } }) });
-    await clock.until('the peer is penalised', () => host.peers.list()[0]!.score > 0, 10_000);
+    await clock.until('the peer is penalised', () => host.peers.views.list()[0]!.score > 0, 10_000);
     expect(host.mempool.size).toBe(0);
   });
 

@@ -123,6 +123,7 @@ export class PeerViews {
     ];
   }
 
+  /** Lists the nodes that have banned this node, as far as it knows. */
   bannedBy(): BanningPeer[] {
     return this.#notConnected().flatMap(({ address, nodeId = null, problemKind, problem }) =>
       problemKind === 'banned' && problem !== undefined ? { id: nodeId, address, problem } : [],

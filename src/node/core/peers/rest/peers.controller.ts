@@ -44,8 +44,8 @@ export class PeersController {
     const bans = this.peers.controls.bans().length;
     const ownAddress = this.peers.advertisedAddress;
     return {
-      connected: this.peers.summary().connected,
-      peers: this.peers.list(),
+      connected: this.peers.views.summary().connected,
+      peers: this.peers.views.list(),
       ownAddress,
       ...(bans > 0 && { bans }),
     };
@@ -88,7 +88,7 @@ export class PeersController {
   @ApiOperation({ summary: 'Bans for misbehaviour, and when they end' })
   @ApiOkResponse({ description: 'The bans', standardSchema: bansSchema })
   getBans(): Bans {
-    const bannedBy = this.peers.bannedBy();
+    const bannedBy = this.peers.views.bannedBy();
     return { bans: this.peers.controls.bans().map(viewBan), ...(bannedBy.length > 0 && { bannedBy }) };
   }
 

@@ -38,7 +38,7 @@ describe('a node without a free slot', () => {
     const host = open('host', { bootstrap: [fullNode.address] });
     await waitUntil(net, () => fullNode.closedBecause !== undefined);
     expect(fullNode.closedBecause).toBe('unexpected-message');
-    expect(host.peers.list().map(({ address }) => address)).toContain('elsewhere:9000');
+    expect(host.peers.views.list().map(({ address }) => address)).toContain('elsewhere:9000');
 
     const babbler = new ScriptedPeer(net, 'babbler');
     net.listen(babbler.address, (channel) => {
@@ -49,7 +49,7 @@ describe('a node without a free slot', () => {
     const other = open('other', { bootstrap: [babbler.address] });
     await waitUntil(net, () => babbler.closedBecause !== undefined);
     expect(babbler.closedBecause).toBe('banned: oversized-message');
-    expect(other.peers.list().map(({ address }) => address)).toEqual([babbler.address]);
+    expect(other.peers.views.list().map(({ address }) => address)).toEqual([babbler.address]);
   });
 
   it('does not accept suggestions from a peer that dialled it', async () => {
@@ -59,6 +59,6 @@ describe('a node without a free slot', () => {
     dialler.session.notify({ $case: 'peers', value: { peers: [{ address: 'elsewhere:9000' }] } });
     await waitUntil(net, () => dialler.closedBecause !== undefined);
     expect(dialler.closedBecause).toBe('unexpected-message');
-    expect(host.peers.list()).toEqual([]);
+    expect(host.peers.views.list()).toEqual([]);
   });
 });

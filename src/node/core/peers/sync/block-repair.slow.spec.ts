@@ -69,7 +69,7 @@ describe('a corrupt stored block', () => {
     expect(newcomer.chain.tip.height).toBe(222);
     // Repeated requests must not make the node look as if it were withholding blocks.
     await clock.advance(10 * 60_000);
-    expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
+    expect(newcomer.peers.views.list().map(({ score }) => score)).toEqual([0, 0]);
     expect(newcomer.peers.controls.bans()).toEqual([]);
     expect(corrupt.chain.damaged.blocks.size).toBe(1);
     const intact = network.open('whole');
@@ -115,7 +115,7 @@ describe('a header that changes on disk while the node runs', () => {
     const newcomer = network.open('newcomer', { bootstrap: ['hurt:9000', 'whole:9000'] });
     await clock.until('the newcomer requests headers', () => corrupt.chain.damaged.blocks.size === 1, 120_000);
     await clock.advance(10 * 60_000);
-    expect(newcomer.peers.list().map(({ score }) => score)).toEqual([0, 0]);
+    expect(newcomer.peers.views.list().map(({ score }) => score)).toEqual([0, 0]);
     const intact = network.open('whole');
     acceptBatch(intact.chain, blocks);
     await clock.until('the newcomer has all blocks', () => newcomer.chain.tip.height === 30, 120_000);
