@@ -1,9 +1,8 @@
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
-import { isContent } from '../log/witness-key.js';
 import type { TlsIdentity, TlsPaths, TlsSection } from './node-config.js';
-import { whyUnreadable } from './wording.js';
+import { isContent, whyUnreadable } from './wording.js';
 import { hasDamagedCertificate, isIssuedBy, parseCertificates, pemOfKey, subjectName } from './x509.js';
 
 type TlsKey = keyof TlsPaths;

@@ -3,6 +3,12 @@ import { closest } from './closest.js';
 import { SECTIONS, SETTINGS, TOP_SECTIONS, type Setting } from './schema.js';
 import { shownKey, codePointOf, firstInvisible } from './shown.js';
 
+/**
+ * A path setting longer than this is probably a private key that was pasted in place of its path, so it must not be
+ * shown in messages. A P-256 key is 184 characters long.
+ */
+const MAX_PATH_CHARS = 150;
+
 export function unknownSection(section: string, isTable: boolean): string {
   const near = didYouMean(section, TOP_SECTIONS);
   if (isTable && near !== '') return `[${shownKey(section)}]: no such section${near}`;
@@ -86,4 +92,11 @@ export function whyUnreadable(error: unknown): string {
 function didYouMean(word: string, candidates: readonly string[]): string {
   const suggestion = closest(word, candidates);
   return suggestion === undefined ? '' : `, did you mean ${suggestion}?`;
+}
+
+/** Reports whether a key was given instead of its path. If so, adds a problem that does not show the value. */
+export function isContent(path: string, origin: string | undefined, problems: string[]): boolean {
+  const isKey = path.includes('-----BEGIN') || path.length > MAX_PATH_CHARS;
+  if (isKey) problems.push(`${origin}: must be the path of a file, not its content`);
+  return isKey;
 }

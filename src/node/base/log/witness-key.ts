@@ -2,13 +2,7 @@ import { readFileSync } from 'node:fs';
 import { whyOpenToOthers } from '../../../common/files/private-file.js';
 import { readOwnKey, type OwnKey } from '../../../consensus/private-key.js';
 import { DEFAULT_NETWORK } from '../config/schema.js';
-import { whyUnreadable } from '../config/wording.js';
-
-/**
- * A path setting longer than this is probably a private key that was pasted in place of its path, so it must not be
- * shown in messages. A P-256 key is 184 characters long.
- */
-const MAX_PATH_CHARS = 150;
+import { isContent, whyUnreadable } from '../config/wording.js';
 
 /**
  * Reads the file named by `witness.key`. Adds any error to `problems` without showing the file's content.
@@ -35,11 +29,4 @@ export function readWitnessKey(
   } catch (error) {
     return refuse(whyUnreadable(error));
   }
-}
-
-/** Reports whether a key was given instead of its path. If so, adds a problem that does not show the value. */
-export function isContent(path: string, origin: string | undefined, problems: string[]): boolean {
-  const isKey = path.includes('-----BEGIN') || path.length > MAX_PATH_CHARS;
-  if (isKey) problems.push(`${origin}: must be the path of a file, not its content`);
-  return isKey;
 }

@@ -79,13 +79,13 @@ async function reindexOutput(dataDir: string): Promise<string> {
 }
 
 describe('the table registry', () => {
-  it('is the only source file that creates tables or indexes', () => {
+  it('has the only source files that create tables or indexes', () => {
     const root = join(import.meta.dirname, '../../..');
     const creates = /\bCREATE\s+((TEMP|TEMPORARY|VIRTUAL|UNIQUE)\s+)?(TABLE|INDEX)\b/i;
     const files = globSync('**/*.ts', { cwd: root })
       .filter((path) => !path.endsWith('.spec.ts'))
       .filter((path) => creates.test(readFileSync(join(root, path), 'utf8')));
-    expect(files).toEqual([join('node', 'base', 'storage', 'tables.ts')]);
+    expect(files.toSorted()).toEqual(['log', 'storage'].map((folder) => join('node', 'base', folder, 'tables.ts')));
   });
 
   it('requires exactly the tables of the released schema 6', () => {
