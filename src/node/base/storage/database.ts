@@ -7,7 +7,7 @@ import { prepareDataDir } from './data-dir.js';
 import { DATABASE_FILE, LOCK_FILE, NODE_KEY_FILE, DATA_FILES } from './data-files.js';
 import { Connection } from './database-file.js';
 import { tryLock, type FileLock } from './file-lock.js';
-import { FIRST_SCHEMA, migrations } from './migrations.js';
+import { migrations } from './migrations.js';
 import { beginDatabase } from './begin-database.js';
 import {
   DataDirInUseError,
@@ -251,8 +251,7 @@ export function checkPages(database: Database, file: string): void {
 function migrate(database: Database, file: string, log: Logger): void {
   const version = database.pragma('user_version', { simple: true }) as number;
   checkSchema(file, version);
-  for (const [step, sql] of migrations.entries()) {
-    const schema = FIRST_SCHEMA + step;
+  for (const { schema, sql } of migrations) {
     if (schema <= version) continue;
     database.transaction(() => {
       database.exec(sql);
