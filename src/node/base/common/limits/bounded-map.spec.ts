@@ -10,4 +10,13 @@ describe('BoundedMap', () => {
     map.set('c', 4);
     expect([map.get('a'), map.has('b'), map.get('c'), map.size]).toEqual([3, false, 4, 2]);
   });
+
+  it('returns the evicted key and lists its entries oldest first, also after it was cleared', () => {
+    const map = new BoundedMap<string, number>(2);
+    const fill = (keys: string[]): unknown[] => keys.map((key, at) => map.set(key, at));
+    expect(fill(['a', 'b', 'c'])).toEqual([undefined, undefined, 'a']);
+    map.clear();
+    expect(fill(['d', 'e', 'd', 'f'])).toEqual([undefined, undefined, undefined, 'e']);
+    expect([...map].flat()).toEqual(['d', 2, 'f', 3]);
+  });
 });

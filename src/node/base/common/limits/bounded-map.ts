@@ -26,19 +26,35 @@ export class BoundedMap<K, V> {
     return this.#entries.get(key);
   }
 
-  /** Sets the value and makes the key the newest, even if the key was already present. */
-  set(key: K, value: V): void {
+  /** Yields the entries, oldest first. */
+  [Symbol.iterator](): MapIterator<[K, V]> {
+    return this.#entries.entries();
+  }
+
+  /**
+   * Sets the value and makes the key the newest, even if the key was already present.
+   * @returns the evicted key, if any.
+   */
+  set(key: K, value: V): K | undefined {
     this.delete(key);
+    let evicted: K | undefined;
     if (this.#entries.size >= this.#capacity) {
       this.#oldest ??= this.#entries.keys();
-      this.#entries.delete(this.#oldest.next().value!);
+      evicted = this.#oldest.next().value!;
+      this.#entries.delete(evicted);
       this.#deletedSinceEviction = 0;
     }
     this.#entries.set(key, value);
+    return evicted;
   }
 
   delete(key: K): void {
     // Deletions make the map replace its table, and an iterator keeps every old table alive until it advances.
     if (this.#entries.delete(key) && ++this.#deletedSinceEviction > this.#capacity) this.#oldest = undefined;
+  }
+
+  clear(): void {
+    this.#entries.clear();
+    this.#oldest = undefined;
   }
 }

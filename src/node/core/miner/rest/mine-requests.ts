@@ -1,5 +1,6 @@
 import { taskQueue, type TaskQueue } from '../../../../common/task-queue.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { Clock } from '../../../base/common/time/clock.js';
 
 /** Number of request ids to remember, far more than can wait at a time. */
@@ -36,7 +37,7 @@ type Mine = (blocks: number, signal: AbortSignal, found: BlockNode[], to: Buffer
  */
 export class MineRequests {
   /** Requests by id, with the most recently used last. */
-  readonly #remembered = new Map<string, Remembered>();
+  readonly #remembered = new BoundedMap<string, Remembered>(MAX_REMEMBERED);
 
   constructor(
     private readonly mine: Mine,
@@ -69,10 +70,7 @@ export class MineRequests {
   #remember(id: string | undefined): Remembered {
     const known = id === undefined ? undefined : this.#remembered.get(id);
     const request = known ?? { mined: [], stop: new AbortController(), attempts: taskQueue() };
-    if (id === undefined) return request;
-    this.#remembered.delete(id);
-    this.#remembered.set(id, request);
-    if (this.#remembered.size > MAX_REMEMBERED) this.#remembered.delete(this.#remembered.keys().next().value!);
+    if (id !== undefined) this.#remembered.set(id, request);
     return request;
   }
 }

@@ -1,5 +1,6 @@
 import type { Provider } from '@nestjs/common';
 import type { Database } from 'better-sqlite3';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import { Faults } from '../../../base/common/faults.js';
 import { TransientFault } from '../../../base/common/transient-fault.js';
 import { DATABASE } from '../../../base/common/injection-keys.js';
@@ -44,7 +45,7 @@ const MAX_UNWRITTEN = 20_000;
 export class PeerStore {
   readonly #transact: Transact;
   /** Pending writes, keyed by the row that they affect, oldest first. */
-  readonly #unwritten = new Map<string, () => void>();
+  readonly #unwritten = new BoundedMap<string, () => void>(MAX_UNWRITTEN);
   #isFaultTransient = false;
 
   constructor(
@@ -154,16 +155,14 @@ export class PeerStore {
 
   /** @param row identifies the affected row. A later write to the same row replaces a pending one. */
   #write(row: string, write: () => void): void {
-    this.#unwritten.delete(row);
     this.#unwritten.set(row, write);
-    if (this.#unwritten.size > MAX_UNWRITTEN) this.#unwritten.delete(this.#unwritten.keys().next().value!);
     this.#writeAll();
   }
 
   #writeAll(): void {
     try {
       this.#transact(() => {
-        for (const write of this.#unwritten.values()) write();
+        for (const [, write] of this.#unwritten) write();
       }, 'soon');
       this.#unwritten.clear();
       this.#isFaultTransient = false;

@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { Inject, Injectable } from '@nestjs/common';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK, NODE_CONFIG } from '../../../base/common/injection-keys.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
@@ -11,6 +12,7 @@ import { LocalHosts } from './local-hosts.js';
 export const BAN_SCORE = 100;
 /** A score halves in this time, so that only repeated misbehaviour leads to a ban. */
 const HALF_LIFE_MS = 10 * 60 * 1000;
+/** Limits the scores and the bans, so that an attacker with many addresses cannot exhaust memory. */
 const MAX_TRACKED = 10_000;
 
 /** A ban: its subject ("node:<key>" or "host:<address>"), its expiry by the current wall clock, and the broken rule. */
@@ -24,9 +26,9 @@ export type Ban = BanRow;
 @Injectable()
 export class Scoring {
   /** Scores by subject, least recently penalised first. */
-  readonly #scores = new Map<string, { readonly score: number; readonly atMs: number }>();
+  readonly #scores = new BoundedMap<string, { readonly score: number; readonly atMs: number }>(MAX_TRACKED);
   /** Bans by subject, oldest first. */
-  readonly #bans = new Map<string, Pick<Ban, 'code' | 'nodeId'> & { readonly endsAtMs: number }>();
+  readonly #bans = new BoundedMap<string, Pick<Ban, 'code' | 'nodeId'> & { readonly endsAtMs: number }>(MAX_TRACKED);
   readonly #banMs: number;
 
   constructor(
@@ -62,17 +64,15 @@ export class Scoring {
     if (subject === undefined || PENALTIES[code] === 0) return false;
     const nowMs = this.clock.monotonicMs();
     const score = this.#scoreOf(subject) + PENALTIES[code];
-    this.#scores.delete(subject);
     if (score < BAN_SCORE) {
-      removeFirstIfFull(this.#scores);
       this.#scores.set(subject, { score, atMs: nowMs });
       return false;
     }
+    this.#scores.delete(subject);
     this.#bans.delete(subject);
     for (const [other, { endsAtMs }] of this.#bans) if (endsAtMs <= nowMs) this.#forgetBan(other);
-    const evicted = removeFirstIfFull(this.#bans);
+    const evicted = this.#bans.set(subject, { code, nodeId, endsAtMs: nowMs + this.#banMs });
     if (evicted !== undefined) this.store.deleteBan(evicted);
-    this.#bans.set(subject, { code, nodeId, endsAtMs: nowMs + this.#banMs });
     this.store.saveBan({ subject, untilMs: this.clock.nowMs() + this.#banMs, code, nodeId });
     return true;
   }
@@ -94,7 +94,7 @@ export class Scoring {
 
   /** The active bans, oldest first. */
   get bans(): readonly Ban[] {
-    return [...this.#bans.keys()].flatMap((subject) => this.#activeBan(subject) ?? []);
+    return [...this.#bans].flatMap(([subject]) => this.#activeBan(subject) ?? []);
   }
 
   /**
@@ -137,15 +137,4 @@ export class Scoring {
     this.#bans.delete(subject);
     this.store.deleteBan(subject);
   }
-}
-
-/**
- * Removes the oldest item of a full map and returns its key, so that an attacker with many addresses cannot exhaust
- * memory.
- */
-function removeFirstIfFull(entries: Map<string, unknown>): string | undefined {
-  if (entries.size < MAX_TRACKED) return undefined;
-  const first = entries.keys().next().value!;
-  entries.delete(first);
-  return first;
 }

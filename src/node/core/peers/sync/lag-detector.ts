@@ -7,6 +7,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Hash } from '../../../../consensus/codec.js';
+import { BoundedMap } from '../../../base/common/limits/bounded-map.js';
 import type { Clock } from '../../../base/common/time/clock.js';
 import { CLOCK } from '../../../base/common/injection-keys.js';
 import { ChainService } from '../../chain/chain.service.js';
@@ -39,7 +40,7 @@ interface ShownBranch {
 export class LagDetector {
   /** Set in a network with members. Headers cost nothing there, so only votes count. */
   byVotes: (() => LagStatus) | undefined;
-  readonly #branches = new Map<KeyId, ShownBranch>();
+  readonly #branches = new BoundedMap<KeyId, ShownBranch>(MAX_BRANCHES);
   /** Peers whose headers have been requested, and whose claim is believed until those arrive. */
   #claimants: readonly Peer[] = [];
   /** Peers whose bytes are arriving during the first sync. Waiting for them costs no allowance. */
@@ -67,7 +68,7 @@ export class LagDetector {
   /** Height of the highest header that the node waits for, or of the tip if that is higher. */
   get targetHeight(): number {
     this.#update();
-    return Math.max(this.chain.tip.height, ...Array.from(this.#branches.values(), ({ end }) => end.height));
+    return Math.max(this.chain.tip.height, ...Array.from(this.#branches, ([, { end }]) => end.height));
   }
 
   setClaimants(peers: readonly Peer[], senders: readonly Peer[]): void {
@@ -81,9 +82,7 @@ export class LagDetector {
   shown(peer: Peer, lastStored: Hash, { chainWork, hash, height }: BlockNode): void {
     if (this.byVotes !== undefined) return;
     this.#update();
-    this.#branches.delete(peer.key);
     this.#branches.set(peer.key, { end: { chainWork, hash, height }, lastStored });
-    if (this.#branches.size > MAX_BRANCHES) this.#branches.delete(this.#branches.keys().next().value!);
     this.#update();
   }
 
