@@ -1,4 +1,5 @@
 import { isIPv6 } from 'node:net';
+import ipaddr from 'ipaddr.js';
 import { unmapAddress } from './address.js';
 
 /**
@@ -10,11 +11,15 @@ import { unmapAddress } from './address.js';
 export function clientOf(address: string): string | undefined {
   const host = unmapAddress(address);
   if (host === '127.0.0.1' || host === '::1') return undefined;
-  if (!isIPv6(host)) return host;
-  const [head = '', tail] = host.replace(/%.*$/, '').split('::');
-  const front = head === '' ? [] : head.split(':');
-  const back = tail === undefined || tail === '' ? [] : tail.split(':');
-  const gap = tail === undefined ? 0 : Math.max(0, 8 - front.length - back.length);
-  const groups = [...front, ...Array.from({ length: gap }, () => '0'), ...back];
-  return groups.slice(0, 4).join(':');
+  return isIPv6(host) ? firstGroupsOf(host, 4) : host;
+}
+
+/** Returns the first 16-bit groups of an IPv6 address, such as "2001:db8", whichever way the address is spelled. */
+export function firstGroupsOf(ipv6: string, count: number): string {
+  // ipaddr.js rejects zones such as "br-1a2b".
+  const { parts } = ipaddr.IPv6.parse(ipv6.replace(/%.*$/, ''));
+  return parts
+    .slice(0, count)
+    .map((group) => group.toString(16))
+    .join(':');
 }

@@ -1,7 +1,8 @@
 import type { Provider } from '@nestjs/common';
 import { BlockList, isIP, isIPv6 } from 'node:net';
 import { NODE_CONFIG } from '../../../base/common/injection-keys.js';
-import { canonicalIPv6, isLoopback, unmapAddress } from '../../../base/config/address.js';
+import { isLoopback, unmapAddress } from '../../../base/config/address.js';
+import { firstGroupsOf } from '../../../base/config/client-address.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 
 /**
@@ -32,9 +33,7 @@ export class HostRanges {
     const address = unmapAddress(host);
     if (isIP(address) === 0) return undefined;
     if (!isIPv6(address)) return `${address.split('.').slice(0, 2).join('.')}.0.0/16`;
-    const canonical = canonicalIPv6(address);
-    const [first = '', second = ''] = canonical.split('::')[0]!.split(':');
-    return `${first || '0'}:${second || '0'}::/32`;
+    return `${firstGroupsOf(address, 2)}::/32`;
   }
 
   /**
