@@ -33,7 +33,7 @@ describe('a lookup of many entries', () => {
   });
 
   it('reads a bounded number of blocks and reports how many ids it covered', () => {
-    const load = vi.spyOn(BodyCache.prototype, 'add');
+    const load = vi.spyOn(BodyCache.prototype, 'set');
     const ids = idsOf.map(([first]) => first!);
     const { count, found } = node.chain.entries.lookUp(ids);
     expect(count).toBe(MAX_BLOCKS_PER_LOOKUP);
@@ -46,7 +46,7 @@ describe('a lookup of many entries', () => {
   });
 
   it('reads each block once, regardless of the order of the ids', () => {
-    const load = vi.spyOn(BodyCache.prototype, 'add');
+    const load = vi.spyOn(BodyCache.prototype, 'set');
     const near = idsOf.slice(0, 20);
     const ids = Array.from({ length: PER_BLOCK }, (_, position) => near.map((block) => block[position]!)).flat();
     expect(node.chain.entries.confirmedAmong(ids)).toEqual(new Set(ids));
@@ -61,7 +61,7 @@ describe('a lookup of many entries', () => {
     acceptBatch(big.chain, blocks);
     const entries = blocks.map(({ transactions }) => transactions.filter(isEntry));
     const ids = Array.from({ length: 60 }, (_, position) => entries.map((block) => block[position]!.id)).flat();
-    const load = vi.spyOn(BodyCache.prototype, 'add');
+    const load = vi.spyOn(BodyCache.prototype, 'set');
     expect(big.chain.entries.confirmedAmong(ids)).toEqual(new Set(ids));
     expect(load).toHaveBeenCalledTimes(12);
     big.close();

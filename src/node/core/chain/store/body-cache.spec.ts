@@ -8,7 +8,7 @@ it.each([60, 200, 100_000])('keeps the newest bodies of %i bytes that fit in 8 M
   const cache = new BodyCache();
   const fitting = Math.floor((8 * MIB) / (bytes + OVERHEAD_BYTES));
   const ids = Array.from({ length: fitting + 10 }, (_, id) => id);
-  for (const id of ids) cache.add(id, Buffer.allocUnsafeSlow(bytes));
-  const dropped = ids.filter((id) => cache.bytesOf(id) === 0);
+  for (const id of ids) cache.set(id, Buffer.allocUnsafeSlow(bytes));
+  const dropped = ids.filter((id) => !cache.has(id));
   expect(dropped).toEqual(ids.slice(0, 10));
 });

@@ -269,7 +269,7 @@ export class ChainStore {
    * cached body.
    */
   cachedBytes({ id }: BlockNode): number {
-    return this.#bodies.bytesOf(id);
+    return this.#bodies.peek(id)?.length ?? 0;
   }
 
   /**
@@ -325,7 +325,7 @@ export class ChainStore {
     const known = this.#bodies.get(node.id);
     if (known !== undefined) return known;
     const body = this.loadCachedBlockBytes(node).subarray(HEADER_BYTES);
-    this.#bodies.add(node.id, body);
+    this.#bodies.set(node.id, body);
     return body;
   }
 
