@@ -1,23 +1,20 @@
-const LAST_DECIMAL_DIGIT = '9'.charCodeAt(0);
+import { bytesToHex, hexToBytes } from '@noble/hashes/utils.js';
 
-/** @param hex an even number of hex digits. */
+export const hexOf: (bytes: Uint8Array) => string = bytesToHex;
+
+/**
+ * Ignores a final line break. Returns no bytes if the text is not hex, so that the caller rejects it like any other
+ * malformed header, transaction or proof.
+ */
 export function bytesOfHex(hex: string): Uint8Array {
-  const bytes = new Uint8Array(hex.length >> 1);
-  for (let at = 0; at < bytes.length; at++) bytes[at] = 16 * digitAt(hex, 2 * at) + digitAt(hex, 2 * at + 1);
-  return bytes;
+  try {
+    return hexToBytes(hex.trimEnd());
+  } catch {
+    return new Uint8Array();
+  }
 }
 
-/** Several times faster than `parseInt`, which matters for a chain of headers. */
-function digitAt(hex: string, at: number): number {
-  const code = hex.charCodeAt(at);
-  // The low four bits are the value of a decimal digit, and 1 to 6 for the letters a to f in either case.
-  return (code & 15) + (code > LAST_DECIMAL_DIGIT ? 9 : 0);
-}
-
-export function hexOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
-}
-
+/** The function of @noble/hashes takes the parts as arguments, so a response in many chunks would overflow the stack. */
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(parts.reduce((length, part) => length + part.length, 0));
   let at = 0;
