@@ -25,18 +25,14 @@ export function readStoredChain(dataDir: string): StoredChain | undefined {
   const file = join(dataDir, DATABASE_FILE);
   try {
     if (!hasDatabase(file)) return undefined;
-    const database = openToRead(file);
-    try {
-      const firstHeaders = database.prepare<[], Buffer>('SELECT header FROM blocks ORDER BY id LIMIT 2').pluck();
-      const [first, second] = firstHeaders.all();
-      if (first === undefined) return undefined;
-      const { bits, previousHash } = decodeHeader(first);
-      if (previousHash !== ZERO_HASH) return undefined;
-      const coins = loadCoinRules(database);
-      return { genesis: hash256(first), difficulty: difficultyOf(bits), coins, hasBlocks: second !== undefined };
-    } finally {
-      database.close();
-    }
+    using database = openToRead(file);
+    const firstHeaders = database.prepare<[], Buffer>('SELECT header FROM blocks ORDER BY id LIMIT 2').pluck();
+    const [first, second] = firstHeaders.all();
+    if (first === undefined) return undefined;
+    const { bits, previousHash } = decodeHeader(first);
+    if (previousHash !== ZERO_HASH) return undefined;
+    const coins = loadCoinRules(database);
+    return { genesis: hash256(first), difficulty: difficultyOf(bits), coins, hasBlocks: second !== undefined };
   } catch {
     return undefined;
   }

@@ -64,34 +64,30 @@ export async function ensureOtsProof(
   terminal: Terminal,
 ): Promise<Stamped> {
   const { client, deadline, entry } = job;
-  const line = new ProgressLine(terminal);
-  try {
-    for (let attempt = 1; ; attempt++) {
-      const { body: found } = await waitForEntry(client, entry.id, {
-        deadline,
-        line,
-        confirmations: wait,
-        mine,
-        onProgress: ({ block, confirmations }) => {
-          const where = block === null ? 'waiting for a block' : `in block ${count(block.index)}`;
-          line.show(`${where}: ${count(confirmations)} of ${plural(wait, 'confirmation')}`);
-        },
-      });
-      const isOld = found.confirmations > MAX_JSON_HEADERS;
-      const fetched = isOld ? fetchOld(job, found.block.index, found.confirmations, wait) : fetchRecent(job);
-      const evidence = await fetched.catch((error: unknown) => {
-        if (error instanceof ProofError) throw invalidProof(error);
-        if (attempt === MAX_ATTEMPTS || deadline.leftMs === 0) throw error;
-      });
-      if (evidence === undefined) {
-        await sleep(RETRY_MS);
-        continue;
-      }
-      if (evidence.proven.confirmations < wait) continue;
-      return { proven: evidence.proven, bitcoin: await write(job, evidence, anchor === true, terminal) };
+  await using line = new ProgressLine(terminal);
+  for (let attempt = 1; ; attempt++) {
+    const { body: found } = await waitForEntry(client, entry.id, {
+      deadline,
+      line,
+      confirmations: wait,
+      mine,
+      onProgress: ({ block, confirmations }) => {
+        const where = block === null ? 'waiting for a block' : `in block ${count(block.index)}`;
+        line.show(`${where}: ${count(confirmations)} of ${plural(wait, 'confirmation')}`);
+      },
+    });
+    const isOld = found.confirmations > MAX_JSON_HEADERS;
+    const fetched = isOld ? fetchOld(job, found.block.index, found.confirmations, wait) : fetchRecent(job);
+    const evidence = await fetched.catch((error: unknown) => {
+      if (error instanceof ProofError) throw invalidProof(error);
+      if (attempt === MAX_ATTEMPTS || deadline.leftMs === 0) throw error;
+    });
+    if (evidence === undefined) {
+      await sleep(RETRY_MS);
+      continue;
     }
-  } finally {
-    await line.clear();
+    if (evidence.proven.confirmations < wait) continue;
+    return { proven: evidence.proven, bitcoin: await write(job, evidence, anchor === true, terminal) };
   }
 }
 

@@ -79,20 +79,16 @@ async function fromNode(url: string, access: Access, terminal: Terminal): Promis
 
 /** Returns undefined unless the path names a long file of headers as raw bytes, which can be read in pages. */
 async function fromRawFile(path: string): Promise<Source | undefined> {
-  const file = isNamedFile(path) ? await open(path).catch(() => undefined) : undefined;
+  await using file = isNamedFile(path) ? await open(path).catch(() => undefined) : undefined;
   if (file === undefined) return undefined;
-  try {
-    const { size } = await file.stat();
-    if (size <= PAGE_BYTES || size > MAX_PROOF_BYTES || size % HEADER_BYTES !== 0) return undefined;
-    const { buffer } = await file.read(Buffer.alloc(PAGE_BYTES), 0, PAGE_BYTES, 0);
-    const first = buffer.subarray(0, HEADER_BYTES);
-    const parsed = unlessInvalid(() => parseHeaderFile(buffer).headers[0]);
-    // The genesis has no previous block, so these bytes are zero. A text file has no such run.
-    const isRaw = parsed !== undefined && first.equals(parsed) && first.subarray(4, 36).every((byte) => byte === 0);
-    return isRaw ? { from: 0, network: undefined, first, pages: rawPages(path) } : undefined;
-  } finally {
-    await file.close();
-  }
+  const { size } = await file.stat();
+  if (size <= PAGE_BYTES || size > MAX_PROOF_BYTES || size % HEADER_BYTES !== 0) return undefined;
+  const { buffer } = await file.read(Buffer.alloc(PAGE_BYTES), 0, PAGE_BYTES, 0);
+  const first = buffer.subarray(0, HEADER_BYTES);
+  const parsed = unlessInvalid(() => parseHeaderFile(buffer).headers[0]);
+  // The genesis has no previous block, so these bytes are zero. A text file has no such run.
+  const isRaw = parsed !== undefined && first.equals(parsed) && first.subarray(4, 36).every((byte) => byte === 0);
+  return isRaw ? { from: 0, network: undefined, first, pages: rawPages(path) } : undefined;
 }
 
 async function* rawPages(path: string): AsyncGenerator<Uint8Array[]> {

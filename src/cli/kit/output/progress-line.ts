@@ -49,6 +49,10 @@ export class ProgressLine {
     await this.terminal.stderr.write('\r\x1b[K');
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.clear();
+  }
+
   /** Waits for `work`, and then clears the line. */
   async during<T>(work: Promise<T>): Promise<T> {
     try {

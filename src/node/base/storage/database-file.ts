@@ -13,6 +13,11 @@ export class Connection extends Sqlite {
     super(file, options);
     this.exec(FULL_SYNC);
   }
+
+  /** Only for code that never runs in minichain.html, because older browsers lack `using`. */
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 /**

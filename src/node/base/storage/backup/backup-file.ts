@@ -41,13 +41,9 @@ export interface BackupSummary {
  */
 export function checkBackupFile(file: string, name: string): BackupSummary {
   try {
-    const database = new Connection(file, { fileMustExist: true });
-    try {
-      database.pragma('journal_mode = DELETE');
-      return { ...inspect(database, name), bytes: statSync(file).size };
-    } finally {
-      database.close();
-    }
+    using database = new Connection(file, { fileMustExist: true });
+    database.pragma('journal_mode = DELETE');
+    return { ...inspect(database, name), bytes: statSync(file).size };
   } catch (error) {
     throw plainError(error, name);
   }

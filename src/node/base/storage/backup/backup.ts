@@ -79,12 +79,8 @@ export async function backUp(options: BackupOptions): Promise<BackupSummary> {
 
 /** Returns the marker of the private folder that a backup's node has used, or undefined if it has never had one. */
 export function privateMarkerOf(backup: string): string | undefined {
-  const database = openToRead(resolve(backup));
-  try {
-    return tableNames(database).includes('meta') ? openStoredText(database, 'private_marker').load() : undefined;
-  } finally {
-    database.close();
-  }
+  using database = openToRead(resolve(backup));
+  return tableNames(database).includes('meta') ? openStoredText(database, 'private_marker').load() : undefined;
 }
 
 function checkTarget(file: string, dataDir: string, isForced: boolean): void {
@@ -105,19 +101,15 @@ function checkTarget(file: string, dataDir: string, isForced: boolean): void {
 
 async function copy(database: string, partial: string, options: BackupOptions): Promise<void> {
   const { onProgress = () => undefined, signal } = options;
-  const source = openToRead(database, 'BEGIN');
-  try {
-    const pageBytes = source.pragma('page_size', { simple: true }) as number;
-    await source.backup(partial, {
-      progress({ totalPages, remainingPages }) {
-        if (signal?.aborted) throw new BackupError('stopped: no backup was made');
-        onProgress((totalPages - remainingPages) * pageBytes, totalPages * pageBytes);
-        return PAGES_PER_STEP;
-      },
-    });
-  } finally {
-    source.close();
-  }
+  using source = openToRead(database, 'BEGIN');
+  const pageBytes = source.pragma('page_size', { simple: true }) as number;
+  await source.backup(partial, {
+    progress({ totalPages, remainingPages }) {
+      if (signal?.aborted) throw new BackupError('stopped: no backup was made');
+      onProgress((totalPages - remainingPages) * pageBytes, totalPages * pageBytes);
+      return PAGES_PER_STEP;
+    },
+  });
 }
 
 /**
