@@ -92,7 +92,7 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
 
   it.each(CODES)('has its minutes on the sheet in %s.json', (code) => {
     const intro = { ...english, ...readLanguage(code) }[`${sheet}.intro`];
-    expect(intro).toMatch(new RegExp(String.raw`\{minutes\}|\b${minutes}\b`));
+    expect(intro).toContain('{minutes}');
   });
 
   it('has its row in docs/teaching.md', () => {

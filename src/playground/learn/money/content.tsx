@@ -9,7 +9,7 @@ import { MONEY_CHAIN } from './lesson-chain.jsx';
 import { endInSandbox, leaveOrEnterSandbox } from './sandbox-ending.js';
 
 export const CONTENT: LessonContent = {
-  title: () => t('learn.toMoney'),
+  title: () => t('top.money'),
   chapters: { source, paying, fees, twice },
   chain: { ...MONEY_CHAIN, leave: leaveOrEnterSandbox },
   further: () => (
