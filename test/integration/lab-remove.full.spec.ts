@@ -32,7 +32,6 @@ beforeAll(async () => {
 
 beforeEach(async () => {
   await run(1, 'lab add');
-  expect(addedDirectories()).toHaveLength(1);
 });
 
 afterAll(async () => {
@@ -48,6 +47,8 @@ it('refuses while only the node has an entry or a payment, and removes it once t
   expect(await command(1, 'lab remove node-4')).toEqual(refusal(`payment ${confirmed}`));
   const pending = await idOf(4, 'submit pending');
   expect(await command(4, 'lab remove node-4')).toEqual(refusal(`entry ${pending}`));
+
+  expect(addedDirectories()).toHaveLength(1);
 
   await run(1, 'lab heal');
   for (const id of [confirmed, pending]) await waitFor('node-1 has it', () => has(1, id));

@@ -8,7 +8,7 @@ import { walletKeyOf } from '../../client/payments/wallets.js';
 import { addTexts, t } from '../../common/text/texts.js';
 import { ChainService } from '../../node/core/chain/chain.service.js';
 import type { Peer } from '../../node/core/peers/peer.js';
-import { LagDetector as Lag } from '../../node/core/peers/sync/lag-detector.js';
+import { LagDetector } from '../../node/core/peers/sync/lag-detector.js';
 import { readLanguage } from '../language/language-folder.js';
 import { csvOf } from '../../log/page/reader/history-files.js';
 import { noteChange } from '../model/changes.js';
@@ -54,7 +54,7 @@ async function pendingPayments(): Promise<number> {
 
 it('a node that is behind is named as the reason for neither paying nor saving a history', async () => {
   const { tip } = app.node.app.get(ChainService);
-  app.node.app.get(Lag).shown({ key: 'withholder' } as Peer, tip.hash, mineChain(tip, 3).nodes.at(-1)!);
+  app.node.app.get(LagDetector).shown({ key: 'withholder' } as Peer, tip.hash, mineChain(tip, 3).nodes.at(-1)!);
   const reason = 'rest is behind: it lacks blocks that other nodes have.';
   expect(await pay(node, ORDER, false)).toEqual({ kind: 'error', text: `The payment was not sent. ${reason}` });
   vi.spyOn(network, 'homeUrl').mockReturnValueOnce(node.url);

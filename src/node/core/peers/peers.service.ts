@@ -22,7 +22,7 @@ import type { KeyId } from './protocol/node-key.js';
 import { BlockReports } from './reports/block-reports.js';
 import { ClockWatch } from './reports/clock-watch.js';
 import { PeerControls } from './rest/peer-controls.js';
-import { PeerViews, type PeerView } from './rest/peer-view.js';
+import { PeerViews } from './rest/peer-view.js';
 import type { Channel } from './sessions/channel.js';
 import type { Session } from './sessions/session.js';
 import { BlockRepair } from './sync/block-repair.js';
@@ -124,10 +124,6 @@ export class PeersService implements Service {
   /** Returns the open session with the node that has this key. */
   sessionWith(key: KeyId): Session | undefined {
     return this.peers.get(key)?.session;
-  }
-
-  list(): PeerView[] {
-    return this.views.list();
   }
 
   /** Describes the problem with this node's clock, or undefined if there is none. */

@@ -98,7 +98,7 @@ export class CheatService implements Service {
     const found = await this.nodes.find(caller);
     const others = found.filter((node) => node.nodeId !== nodeId);
     if (to === undefined) checkAnyReceiver(others);
-    else checkOutsider(to, { nodeId, labNodes: found, peers: this.peers.list(), peerIds: this.network.peerIds });
+    else checkOutsider(to, { nodeId, labNodes: found, peers: this.peers.views.list(), peerIds: this.network.peerIds });
     const nodeIds = [nodeId, ...others.flatMap((node) => node.nodeId ?? [])];
     const workshop = { chain: this.chain, nodeId, nodeIds, nowMs: this.clock.nowMs(), mine: this.#mine };
     const raw = kind === undefined ? Buffer.from(block, 'base64') : (await makeBadBlock(kind, workshop)).bytes;
@@ -154,7 +154,7 @@ export class CheatService implements Service {
     const { nodeId } = this.config.node;
     const endMs = this.clock.monotonicMs() + SESSION_MS;
     for (;;) {
-      const key = keyOfOutsider(name, nodeId, this.peers.list());
+      const key = keyOfOutsider(name, nodeId, this.peers.views.list());
       if (key !== undefined) return key;
       if (this.clock.monotonicMs() >= endMs || this.#stopped.signal.aborted) throw notConnected(name, nodeId);
       await this.#pause(POLL_MS);

@@ -65,7 +65,7 @@ export class LabBans {
     this.#penalties.clear();
     for (const name of [...ids, ...keys, ...subjects, ...this.#outsiders]) this.peers.controls.pardon(name);
     if (this.peers.controls.bans().some(({ subject }) => subject.startsWith('host:'))) {
-      const hosts = this.peers
+      const hosts = this.peers.views
         .list()
         .flatMap(({ id, address }) => (ids.has(id ?? '') ? (parseAddress(address)?.host ?? []) : []));
       // The name of a stopped container does not resolve.

@@ -16,7 +16,7 @@ beforeEach(() => {
     dialOnly: (addresses: readonly string[]) => void done.push(`dial ${addresses.join()}`),
     dialFreely: () => void done.push('dial freely'),
   };
-  links = new LabLinks('a', { list: () => [], controls }, { set: () => undefined });
+  links = new LabLinks('a', { views: { list: () => [] }, controls }, { set: () => undefined });
 });
 
 const partition = (...value: string[][]): Setting => ({ subject: 'partition', value });

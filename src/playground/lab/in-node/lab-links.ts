@@ -16,7 +16,8 @@ interface Place {
   readonly nodeIds: readonly string[];
 }
 
-type Peers = Pick<PeersService, 'list'> & {
+type Peers = {
+  readonly views: Pick<PeersService['views'], 'list'>;
   readonly controls: Pick<PeersService['controls'], 'refuse' | 'allow' | 'dialOnly' | 'dialFreely'>;
 };
 
@@ -64,7 +65,7 @@ export class LabLinks {
     const isMoved = !isDeepStrictEqual(this.#place, placeBefore);
     if (isMoved || !isDeepStrictEqual(this.#groups, groupsBefore)) this.#strangers = [];
     this.#applyCuts();
-    for (const { id, connected } of this.peers.list()) if (connected && id !== null) this.connected(id);
+    for (const { id, connected } of this.peers.views.list()) if (connected && id !== null) this.connected(id);
     if (!isMoved) return;
     // This comes last, because a node dials each peer that it stops refusing. If dialling were already free, all would
     // choose the first peer. In a shape, a node needs addresses, because discovery cannot cross a refused link.

@@ -1,6 +1,7 @@
 import { Inject, Injectable } from '@nestjs/common';
 import type { Peers } from '../../../client/answers.js';
 import { ABSENT_MS } from '../../../client/lab/lab-absence.js';
+import { BoundedMap } from '../../../node/base/common/limits/bounded-map.js';
 import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
 import { NODE_CONFIG } from '../../../node/base/common/injection-keys.js';
 import type { NodeConfig } from '../../../node/base/config/node-config.js';
@@ -29,7 +30,7 @@ export class LabNetwork {
    * Ids of disconnected peers, most recent last. They are kept so that requests can still name a peer that has just cut
    * its link with this node.
    */
-  readonly #disconnected = new Set<string>();
+  readonly #disconnected = new BoundedMap<string, true>(MAX_REMEMBERED);
 
   constructor(
     @Inject(NODE_CONFIG) private readonly config: NodeConfig,
@@ -78,7 +79,7 @@ export class LabNetwork {
 
   /** The present and the recent peers of this node, in the lab or outside it. */
   get peerIds(): string[] {
-    return [...this.peers.list().flatMap(({ id }) => id ?? []), ...this.#disconnected];
+    return [...this.peers.views.list().flatMap(({ id }) => id ?? []), ...Array.from(this.#disconnected, ([id]) => id)];
   }
 
   /** Asks the lab's nodes for their peers, because a node outside the lab may have a link with only one of them. */
@@ -123,7 +124,7 @@ export class LabNetwork {
   get running(): string[] {
     const others = this.reachesOthers
       ? this.labNodes.listed.flatMap(({ nodeId, problem }) => (problem === null && nodeId !== null ? [nodeId] : []))
-      : this.peers.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
+      : this.peers.views.list().flatMap(({ id, connected }) => (connected && id !== null ? [id] : []));
     return [...new Set([this.ownId, ...others])];
   }
 
@@ -137,15 +138,13 @@ export class LabNetwork {
 
   /** @throws HttpProblem unless `nodeId` names another node that this one knows. */
   checkOther(nodeId: string): void {
-    const peerIds = this.peers.list().flatMap(({ id }) => id ?? []);
+    const peerIds = this.peers.views.list().flatMap(({ id }) => id ?? []);
     checkKnown(nodeId, new Set([...this.known, ...peerIds]));
     if (!this.isOwn(nodeId)) return;
     throw new HttpProblem(400, 'own-node', `${nodeId} is this node; name the node at the other end of the link`);
   }
 
   #remember(nodeId: string): void {
-    this.#disconnected.delete(nodeId);
-    this.#disconnected.add(nodeId);
-    if (this.#disconnected.size > MAX_REMEMBERED) this.#disconnected.delete(this.#disconnected.values().next().value!);
+    this.#disconnected.set(nodeId, true);
   }
 }

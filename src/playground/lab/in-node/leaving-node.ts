@@ -91,18 +91,19 @@ export class LeavingNode {
     const [tip, pending] = [this.chain.tip, this.mempool.list(0, Infinity)];
     const others = await this.#stayingNodes(caller);
     const pendingElsewhere = new Set((await Promise.all(others.map(pendingIdsOf))).flat());
-    const isOnAny = async <T>(path: string, isSo: (answer: T) => boolean): Promise<boolean> =>
-      (await Promise.all(others.map((read) => read<T>(path)))).some((answer) => answer !== undefined && isSo(answer));
+    const askAll = async <T>(path: string): Promise<T[]> =>
+      (await Promise.all(others.map((read) => read<T>(path)))).filter((answer) => answer !== undefined);
     const findIn = async (transactions: readonly Poolable[]): Promise<Poolable | undefined> => {
       for (const one of transactions.filter(({ id }) => !pendingElsewhere.has(id))) {
-        if (!(await isOnAny<TransactionStatus>(`/transactions/${one.id}`, ({ status }) => status !== 'dropped')))
-          return one;
+        const states = await askAll<TransactionStatus>(`/transactions/${one.id}`);
+        if (states.every(({ status }) => status === 'dropped')) return one;
       }
       return undefined;
     };
     let unshared = await findIn(pending);
     for (let block = tip; unshared === undefined && block.height > 0; block = block.parent!) {
-      if (await isOnAny<StoredBlock>(`/blocks/${block.hash}?limit=1`, ({ confirmations }) => confirmations > 0)) break;
+      const copies = await askAll<StoredBlock>(`/blocks/${block.hash}?limit=1`);
+      if (copies.some(({ confirmations }) => confirmations > 0)) break;
       unshared = await findIn(decodeBlock(this.chain.blocks.bytesOf(block.hash)!).transactions.filter(isPoolable));
     }
     return unshared;

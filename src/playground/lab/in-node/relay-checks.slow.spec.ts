@@ -97,8 +97,8 @@ describe('the nodes of a lab', () => {
   });
 
   it('do not include a mere peer, which would ignore its share of the hash rate', async () => {
-    const peer = { id: 'visitor', connected: true } as ReturnType<PeersService['list']>[number];
-    const list = vi.spyOn(two.node.app.get(PeersService), 'list').mockReturnValue([peer]);
+    const peer = { id: 'visitor', connected: true } as ReturnType<PeersService['views']['list']>[number];
+    const list = vi.spyOn(two.node.app.get(PeersService).views, 'list').mockReturnValue([peer]);
     onTestFinished(() => list.mockRestore());
     expect((await two.fetch('/lab/links/visitor', { method: 'DELETE' })).status).toBe(200);
     expect((await two.post('/lab/shares', { shares: { visitor: 30 } })).json).toMatchObject({

@@ -8,7 +8,7 @@ import { linkHeader } from '../../../consensus/block-tree.js';
 import { sha256 } from '../../../consensus/hash.js';
 import type { ConsensusParams } from '../../../consensus/params.js';
 import { systemClock as clock } from '../../../node/base/common/time/clock.js';
-import { Handshake as Opening } from '../../../node/core/peers/connections/handshake.js';
+import { Handshake } from '../../../node/core/peers/connections/handshake.js';
 import { GrpcConnections, MAX_STREAMS_PER_CONNECTION } from '../../../node/core/peers/grpc-server/grpc-connections.js';
 import { listenOnHost } from '../../../node/core/peers/grpc-server/tcp-listeners.js';
 import { GrpcChannel } from '../../../node/core/peers/grpc/grpc-channel.js';
@@ -18,7 +18,7 @@ import { linkOf } from '../../../node/core/peers/grpc/grpc-link.js';
 import { PrivateApis } from '../../../node/core/peers/grpc/private-apis.js';
 import { advertise } from '../../../node/core/peers/protocol/address.js';
 import { DUPLICATE_SESSION, readGoodbye, type Farewell } from '../../../node/core/peers/protocol/farewell.js';
-import { HandshakeMessages as Handshake } from '../../../node/core/peers/protocol/handshake-messages.js';
+import { HandshakeMessages } from '../../../node/core/peers/protocol/handshake-messages.js';
 import { NONCE_BYTES, readHello, type SelfIdentity } from '../../../node/core/peers/protocol/hello.js';
 import type { BodyOf } from '../../../node/core/peers/protocol/messages.js';
 import { NodeKey } from '../../../node/core/peers/protocol/node-key.js';
@@ -61,7 +61,7 @@ export interface LinkOwner {
 export class Links {
   #self: SelfIdentity;
   readonly #byKey = new Map<string, Link>();
-  readonly #openings = new Set<Opening>();
+  readonly #handshakes = new Set<Handshake>();
   readonly #privateApis = new PrivateApis();
   readonly #dialer = new GrpcDialer(undefined, this.#privateApis);
   readonly #server = new Server({ ...GRPC_OPTIONS, 'grpc.max_concurrent_streams': MAX_STREAMS_PER_CONNECTION });
@@ -89,7 +89,7 @@ export class Links {
     this.#server.addService(PEER_SERVICE_DEFINITION, {
       connect: (call: ServerDuplexStream<Uint8Array, Uint8Array>) => {
         const channel = new GrpcChannel(call, linkOf(call, this.#privateApis), this.#privateApis);
-        if (this.#openings.size < MAX_SESSIONS) this.#meet(channel, undefined);
+        if (this.#handshakes.size < MAX_SESSIONS) this.#meet(channel, undefined);
         else channel.close();
       },
     });
@@ -108,15 +108,15 @@ export class Links {
   dial(address: string): void {
     const isNeedless =
       address === this.#self.advertisedAddress ||
-      this.#openings.values().some(({ dialled }) => dialled === address) ||
+      this.#handshakes.values().some(({ dialled }) => dialled === address) ||
       this.#byKey.values().some(({ advertised, dialled }) => advertised === address || dialled.has(address));
-    if (!isNeedless && this.#openings.size < MAX_SESSIONS) this.#meet(this.#dialer.dial(address), address);
+    if (!isNeedless && this.#handshakes.size < MAX_SESSIONS) this.#meet(this.#dialer.dial(address), address);
   }
 
   async close(reason: string): Promise<void> {
     for (const listener of this.#listeners) listener.close();
     const hasPeers = this.#byKey.size > 0;
-    for (const { session } of this.#openings) session.close(reason);
+    for (const { session } of this.#handshakes) session.close(reason);
     if (hasPeers) await sleep(GOODBYE_MS);
     this.#server.forceShutdown();
     this.#connections.close();
@@ -127,9 +127,9 @@ export class Links {
     const weDialled = dialled !== undefined;
     let link: Link | undefined;
     const closed = (reason: string): void => {
-      opening.stopWaiting();
-      this.#openings.delete(opening);
-      const farewell = opening.farewell ?? { reason, detail: undefined };
+      handshake.stopWaiting();
+      this.#handshakes.delete(handshake);
+      const farewell = handshake.farewell ?? { reason, detail: undefined };
       if (link !== undefined) {
         this.#byKey.delete(link.key);
         owner.closed(link, farewell);
@@ -146,16 +146,21 @@ export class Links {
       },
     });
     const genesis = linkHeader(params.genesis.hash, params.genesis.header, undefined);
-    const handshake = new Handshake(this.#self, genesis, weDialled ? 'outbound' : 'inbound', randomBytes(NONCE_BYTES));
-    const opening = new Opening(session, handshake, dialled, clock);
-    this.#openings.add(opening);
+    const messages = new HandshakeMessages(
+      this.#self,
+      genesis,
+      weDialled ? 'outbound' : 'inbound',
+      randomBytes(NONCE_BYTES),
+    );
+    const handshake = new Handshake(session, messages, dialled, clock);
+    this.#handshakes.add(handshake);
     const goodbye = (message: BodyOf<'goodbye'>): void => {
-      opening.farewell = readGoodbye(message);
+      handshake.farewell = readGoodbye(message);
       session.close('goodbye');
     };
     session.handlers = { goodbye };
     if (weDialled) session.handlers = { goodbye, peers: (message) => owner.redirected(message, session.remoteHost) };
-    opening.shakeHands({
+    handshake.shakeHands({
       tip: () => owner.tip(),
       checkHello: (hello) => {
         const outcome = readHello(hello, params, session.remoteHost);
@@ -165,7 +170,7 @@ export class Links {
         else return outcome.identity;
         return undefined;
       },
-      findSlot: ({ key }) => this.#makeRoomFor(key, opening),
+      findSlot: ({ key }) => this.#makeRoomFor(key, handshake),
       admit: ({ key, nodeId, address }, hello) => {
         session.gate = () => true;
         session.handlers = { goodbye };
@@ -178,7 +183,7 @@ export class Links {
   }
 
   /** If two nodes dial each other at once, both keep the session that the lower key has dialled. */
-  #makeRoomFor(key: string, { session, dialled }: Opening): boolean {
+  #makeRoomFor(key: string, { session, dialled }: Handshake): boolean {
     const existing = this.#byKey.get(key);
     if (existing === undefined) return true;
     if (dialled !== undefined) existing.dialled.add(dialled);

@@ -257,7 +257,7 @@ it('has every method that the stores call, except for those that back up and sal
   // Other objects have methods with these two names too.
   const missing = new Set(original).difference(new Set([...(replacement ?? []), 'bind', 'toString']));
   const call = new RegExp(`\\.(${[...missing].join('|')})\\(`);
-  const callers = globSync(['src/{node,log/node}/**/*.store.ts', 'src/node/base/storage/*.ts'], {
+  const callers = globSync(['src/{node,log/node}/**/*.store.ts', 'src/node/base/storage/**/*.ts'], {
     exclude: ['**/*.spec.ts'],
   }).filter((path) => call.test(readFileSync(path, 'utf8')));
   expect(callers.map((path) => basename(path)).toSorted()).toEqual(['backup.ts', 'read-corrupt.ts', 'salvage.ts']);

@@ -37,7 +37,7 @@ interface MessageFacts {
   readonly isRare?: true;
 }
 
-/** All bodies in peer.proto. `src/node/README.md` lists what else to change when adding one. */
+/** All bodies in peer.proto. CONTRIBUTING.md lists what else to change when adding one. */
 export const MESSAGES: Readonly<Record<BodyCase, MessageFacts>> = {
   hello: {},
   proof: {},
