@@ -29,7 +29,10 @@ it('every text is used in the source code', () => {
     .join();
   const built = [...source.matchAll(/`([a-z]+\.[\w.-]*)\$\{/g)].map(([, start]) => start!);
   for (const { texts, sheetTexts = texts, chapters } of LESSONS)
-    built.push(`${sheetTexts}.sheet.`, ...chapters.map(({ name }) => `${texts}.${name}.title`));
+    built.push(
+      `${sheetTexts}.sheet.`,
+      ...chapters.flatMap(({ name }) => ['title', 'intro', 'story'].map((part) => `${texts}.${name}.${part}`)),
+    );
   const quoted = new Set([...source.matchAll(/(?<=(['"]))[\w.-]+(?=\1)/g)].map(([name]) => name));
   const isUsed = (name: string): boolean => quoted.has(name) || built.some((start) => name.startsWith(start));
   expect(Object.keys(english).filter((name) => name !== 'about' && !isUsed(name))).toEqual([]);

@@ -41,8 +41,7 @@ afterAll(() => app.close());
 
 function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}): Chapter {
   return {
-    intro: () => 'Introduction',
-    story: { text: () => 'Story', source: '' },
+    storySource: '',
     play: () => ({ steps, explain: () => ['That is', 'why.'] }),
     ...more,
   };
@@ -51,7 +50,7 @@ function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}): Chapter
 function lessonOf(...chapters: Chapter[]): LoadedLesson {
   return {
     name: 'test',
-    chapters: chapters.map((chapter) => ({ ...chapter, name: 'one', title: () => 'Title' })),
+    chapters: chapters.map((chapter) => ({ ...chapter, name: 'one', text: () => 'Text' })),
     others: [],
     further: () => h('li', {}),
   };

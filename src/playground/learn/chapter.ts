@@ -54,17 +54,12 @@ export interface Play {
   place?(): Route | undefined;
 }
 
-export interface Story {
-  text(): string;
-  readonly source: string;
-}
-
 /** How the nodes mine when a chapter begins: `off`, or about one block every `seconds` across all nodes. */
 export type Mining = 'off' | { readonly mode: 'entries' | 'always'; readonly seconds: number };
 
-/** The texts are functions, because minichain.html changes its language without a reload. */
 export interface Chapter {
-  intro(): string;
+  /** Returns the values for the placeholders in the chapter's introduction. */
+  introValues?(): Readonly<Record<string, string | number>>;
   /**
    * How the nodes mine when the chapter begins. Undefined if the chapter does not need the lab and leaves the network
    * unchanged.
@@ -74,7 +69,8 @@ export interface Chapter {
   readonly isLabOptional?: true;
   /** Only a cluster can start a new chain. */
   readonly needsNewChain?: true;
-  readonly story: Story;
+  /** The address of a source for the chapter's true story. */
+  readonly storySource: string;
   play(): Play;
 }
 
@@ -124,5 +120,10 @@ export interface ListedChapter {
 export interface LoadedLesson extends Omit<LessonContent, 'chapters'> {
   readonly name: string;
   readonly others: readonly string[];
-  readonly chapters: readonly (ListedChapter & Chapter & { title(): string })[];
+  readonly chapters: readonly LoadedChapter[];
+}
+
+export interface LoadedChapter extends ListedChapter, Chapter {
+  /** This is a function, because minichain.html changes its language without a reload. */
+  text(part: 'title' | 'intro' | 'story'): string;
 }

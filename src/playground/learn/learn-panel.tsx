@@ -12,7 +12,7 @@ import { rich, t } from '../../page/model/format.js';
 import { chooseForm, ownForm } from '../../page/tree/camera.js';
 import { lazy } from '../../page/ui/lazy.jsx';
 import { ChapterLink } from './chapter-link.jsx';
-import type { Guess, LoadedLesson, Story } from './chapter.js';
+import type { Guess, LoadedChapter, LoadedLesson } from './chapter.js';
 import { answerOrder, markAt, type Mark } from './guesses.js';
 import {
   acceptLosses,
@@ -110,8 +110,8 @@ function Contents({ lesson, number }: Pick<ChapterState, 'lesson' | 'number'>): 
             <ChapterLink
               to={addressOf(lesson, chapter)}
               aria-current={i + 1 === number ? 'step' : undefined}
-              aria-label={t('learn.chapter', { number: i + 1, title: chapter.title() })}
-              title={chapter.title()}
+              aria-label={t('learn.chapter', { number: i + 1, title: chapter.text('title') })}
+              title={chapter.text('title')}
             >
               {i + 1}
             </ChapterLink>
@@ -143,7 +143,7 @@ function Played({ now }: { readonly now: ChapterState }): JSX.Element {
   return (
     <>
       <h2 ref={heading} tabIndex={-1}>
-        <span class="faint">{number}</span> {chapter.title()}
+        <span class="faint">{number}</span> {chapter.text('title')}
       </h2>
       {isElsewhere && (
         <button type="button" class="way-back" onClick={showPicture}>
@@ -151,7 +151,7 @@ function Played({ now }: { readonly now: ChapterState }): JSX.Element {
         </button>
       )}
       {mark !== undefined && <Marked key={mark.guess.question} {...mark} />}
-      {at === 0 && !['over', 'other-network', 'asking', 'stopped'].includes(phase) && <p>{chapter.intro()}</p>}
+      {at === 0 && !['over', 'other-network', 'asking', 'stopped'].includes(phase) && <p>{chapter.text('intro')}</p>}
       {phase === 'setting-up' && now.error === '' && <p class="faint">{now.advice ?? t('learn.settingUp')}</p>}
       {phase === 'asking' && (
         <LossQuestion losses={now.losses} onAccept={acceptLosses} onDecline={() => learn(undefined)} />
@@ -189,7 +189,7 @@ function Played({ now }: { readonly now: ChapterState }): JSX.Element {
       )}
       {(now.isLate || now.error !== '') && phase !== 'over' && <Restart now={now} />}
       {phase === 'over' && play.more?.()}
-      {phase === 'over' && <TrueStory story={chapter.story} />}
+      {phase === 'over' && <TrueStory chapter={chapter} />}
       {phase === 'over' && number === lesson.chapters.length && <Further lesson={lesson} />}
       {phase === 'over' && <Next now={now} />}
     </>
@@ -291,14 +291,14 @@ function Over({ now: { play } }: { readonly now: ChapterState }): JSX.Element {
   );
 }
 
-function TrueStory({ story }: { readonly story: Story }): JSX.Element {
+function TrueStory({ chapter }: { readonly chapter: LoadedChapter }): JSX.Element {
   return (
     <details>
       <summary>{t('learn.story')}</summary>
-      <p>{story.text()}</p>
+      <p>{chapter.text('story')}</p>
       <p>
-        <a href={story.source} rel="noreferrer" target="_blank">
-          {t('learn.source', { site: new URL(story.source).hostname })}
+        <a href={chapter.storySource} rel="noreferrer" target="_blank">
+          {t('learn.source', { site: new URL(chapter.storySource).hostname })}
         </a>
       </p>
     </details>
@@ -338,7 +338,7 @@ function Next({ now: { lesson, number } }: { readonly now: ChapterState }): JSX.
 /** After the last chapter comes the next lesson, unless this one has its own ending. */
 function nextOf(lesson: LoadedLesson, number: number): { address: string; title: string } | undefined {
   const chapter = lesson.chapters[number];
-  if (chapter !== undefined) return { address: addressOf(lesson, chapter), title: chapter.title() };
+  if (chapter !== undefined) return { address: addressOf(lesson, chapter), title: chapter.text('title') };
   const next = LESSONS[LESSONS.findIndex(({ name }) => name === lesson.name) + 1];
   return next === undefined || lesson.ending !== undefined ? undefined : { address: next.name, title: titleOf(next) };
 }

@@ -82,11 +82,15 @@ describe.each(LESSONS)('the lesson $name', (lesson) => {
   const sheet = lesson === LESSONS[0] ? 'sheet' : `${lesson.sheetTexts ?? lesson.texts}.sheet`;
   const minutes = minutesOf(lesson);
 
-  it("has its chapters' titles, and the sheet's texts", () => {
+  it("has its chapters' titles, introductions and stories, and the sheet's texts", () => {
     const names = lesson.chapters
       .filter((chapter) => chapter.minutes !== undefined)
       .flatMap(({ name }) => [`${sheet}.${name}.ask`, `${sheet}.${name}.answer`]);
-    names.push(...lesson.chapters.map(({ name }) => `${lesson.texts}.${name}.title`));
+    names.push(
+      ...lesson.chapters.flatMap(({ name }) =>
+        ['title', 'intro', 'story'].map((part) => `${lesson.texts}.${name}.${part}`),
+      ),
+    );
     expect([`${sheet}.title`, `${sheet}.intro`, ...names].filter((name) => !(name in english))).toEqual([]);
   });
 

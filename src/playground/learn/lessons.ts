@@ -105,7 +105,9 @@ export async function loadLesson(lesson: Lesson): Promise<LoadedLesson> {
   const chapters = lesson.chapters.map((listed) => {
     const chapter = CONTENT.chapters[listed.name];
     if (chapter === undefined) throw new Error(`The content of ${lesson.name} lacks the chapter ${listed.name}.`);
-    return { ...listed, ...chapter, title: () => t(`${lesson.texts}.${listed.name}.title` as TextName) };
+    const text = (part: string): string =>
+      t(`${lesson.texts}.${listed.name}.${part}` as TextName, part === 'intro' ? chapter.introValues?.() : {});
+    return { ...listed, ...chapter, text };
   });
   return { ...CONTENT, name: lesson.name, others: lesson.others, chapters };
 }

@@ -7,12 +7,8 @@ import { EntryField } from '../entry-field.jsx';
 import { isMinedEverywhere, liveNode, liveNodes, postTo } from '../world.js';
 
 export const block: Chapter = {
-  intro: () => t('learn.block.intro'),
   mining: { mode: 'entries', seconds: 6 },
-  story: {
-    text: () => t('learn.block.story'),
-    source: 'https://en.bitcoin.it/wiki/Genesis_block',
-  },
+  storySource: 'https://en.bitcoin.it/wiki/Genesis_block',
   play,
 };
 

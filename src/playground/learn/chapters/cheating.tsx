@@ -9,12 +9,8 @@ import { waitUntil, watchedStep } from '../watched-step.js';
 import { blockOf, isMinedEverywhere, liveNode, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
 export const cheating: Chapter = {
-  intro: () => t('learn.cheating.intro'),
   mining: 'off',
-  story: {
-    text: () => t('learn.cheating.story'),
-    source: 'http://fortune.com/2018/05/29/bitcoin-gold-hack/',
-  },
+  storySource: 'http://fortune.com/2018/05/29/bitcoin-gold-hack/',
   play,
 };
 

@@ -19,12 +19,8 @@ import {
 const BLOCKS = 2;
 
 export const cut: Chapter = {
-  intro: () => t('learn.cut.intro'),
   mining: 'off',
-  story: {
-    text: () => t('learn.cut.story'),
-    source: 'https://github.com/bitcoin/bips/blob/master/bip-0050.mediawiki',
-  },
+  storySource: 'https://github.com/bitcoin/bips/blob/master/bip-0050.mediawiki',
   play,
 };
 

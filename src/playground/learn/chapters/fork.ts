@@ -11,12 +11,8 @@ import { branchOf, heightOf, isTie, liveNode, liveNodes } from '../world.js';
 const SECONDS = 2;
 
 export const fork: Chapter = {
-  intro: () => t('learn.fork.intro'),
   mining: 'off',
-  story: {
-    text: () => t('learn.fork.story'),
-    source: 'https://en.bitcoin.it/wiki/July_2015_Forks',
-  },
+  storySource: 'https://en.bitcoin.it/wiki/July_2015_Forks',
   play,
 };
 

@@ -9,12 +9,8 @@ import { slowDown } from '../slow-down.js';
 import { agree, heightOf, liveNode, liveNodes, mineAt } from '../world.js';
 
 export const news: Chapter = {
-  intro: () => t('learn.news.intro'),
   mining: 'off',
-  story: {
-    text: () => t('learn.news.story'),
-    source: 'http://bitcoinstats.com/network/propagation/2014/03/24',
-  },
+  storySource: 'http://bitcoinstats.com/network/propagation/2014/03/24',
   play,
 };
 

@@ -22,14 +22,10 @@ const SPACING = 2;
 const HARDER = 1.4;
 
 export const pace: Chapter = {
-  intro: () => t('learn.pace.intro'),
   mining: 'off',
   needsNewChain: true,
-  story: {
-    text: () => t('learn.pace.story'),
-    source:
-      'https://www.coindesk.com/markets/2021/07/03/bitcoin-mining-difficulty-records-largest-drop-in-history-price-jumps',
-  },
+  storySource:
+    'https://www.coindesk.com/markets/2021/07/03/bitcoin-mining-difficulty-records-largest-drop-in-history-price-jumps',
   play,
 };
 

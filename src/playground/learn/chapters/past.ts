@@ -17,13 +17,9 @@ const MAX_LEAD = 3;
 const BLOCK_MS = 3_000;
 
 export const past: Chapter = {
-  intro: () => t('learn.past.intro'),
   mining: 'off',
-  story: {
-    text: () => t('learn.past.story'),
-    source:
-      'https://www.cryptoglobe.com/latest/2019/05/cz-binance-has-decided-not-to-pursue-the-re-org-approach-to-recovering-stolen-btc/',
-  },
+  storySource:
+    'https://www.cryptoglobe.com/latest/2019/05/cz-binance-has-decided-not-to-pursue-the-re-org-approach-to-recovering-stolen-btc/',
   play,
 };
 

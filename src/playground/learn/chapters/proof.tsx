@@ -13,13 +13,9 @@ import { isMinedEverywhere } from '../world.js';
 import { DownloadLink } from '../../../page/ui/download-link.jsx';
 
 export const proof: Chapter = {
-  intro: () => t('learn.proof.intro'),
   mining: { mode: 'entries', seconds: 2 },
-  story: {
-    text: () => t('learn.proof.story'),
-    source:
-      'https://modernconsensus.com/people/andreas-antonopoulos-confirms-btc-signed-message-calling-craig-wright-a-liar-is-legit/',
-  },
+  storySource:
+    'https://modernconsensus.com/people/andreas-antonopoulos-confirms-btc-signed-message-calling-craig-wright-a-liar-is-legit/',
   play,
 };
 

@@ -8,12 +8,8 @@ import { waitUntil, watchedStep } from '../watched-step.js';
 import { isMinedEverywhere, liveNode, liveNodes, mineAt, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
 export const winner: Chapter = {
-  intro: () => t('learn.winner.intro'),
   mining: 'off',
-  story: {
-    text: () => t('learn.winner.story'),
-    source: 'https://en.bitcoin.it/wiki/Value_overflow_incident',
-  },
+  storySource: 'https://en.bitcoin.it/wiki/Value_overflow_incident',
   play,
 };
 

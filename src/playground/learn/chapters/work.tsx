@@ -17,11 +17,7 @@ const ZEROS = 4;
 const BY_HAND = 5;
 
 export const work: Chapter = {
-  intro: () => t('learn.work.intro'),
-  story: {
-    text: () => t('learn.work.story'),
-    source: 'https://bitcointalk.org/index.php?topic=1976.0',
-  },
+  storySource: 'https://bitcointalk.org/index.php?topic=1976.0',
   play,
 };
 

@@ -41,12 +41,9 @@ const OTHERS: readonly Plan[] = [
 ];
 
 export const fees: Chapter = {
-  intro: () => t('money.fees.intro', { room: ROOM }),
+  introValues: () => ({ room: ROOM }),
   mining: 'off',
-  story: {
-    text: () => t('money.fees.story'),
-    source: 'https://www.pcgamer.com/valve-drops-bitcoin-as-a-steam-payment-option/',
-  },
+  storySource: 'https://www.pcgamer.com/valve-drops-bitcoin-as-a-steam-payment-option/',
   play,
 };
 

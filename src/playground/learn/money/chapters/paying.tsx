@@ -25,13 +25,9 @@ const MIN_CENTS = 3;
 const LOOKUP_ROWS = 7;
 
 export const paying: Chapter = {
-  intro: () => t('money.paying.intro'),
   mining: 'off',
   isLabOptional: true,
-  story: {
-    text: () => t('money.paying.story'),
-    source: 'https://blockstream.info/tx/f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16',
-  },
+  storySource: 'https://blockstream.info/tx/f4184fc596403b9d638783cf57adfe4c75c605f6356fbc91338530e9831e9e16',
   play,
 };
 

@@ -25,13 +25,9 @@ const MAX_BLOCKS_TO_HALVING = 20;
 const BARS = 7;
 
 export const source: Chapter = {
-  intro: () => t('money.source.intro'),
   mining: 'off',
   isLabOptional: true,
-  story: {
-    text: () => t('money.source.story'),
-    source: 'https://blockstream.info/block/000000000000048b95347e83192f69cf0366076336c639f9b7228e9ba171342e',
-  },
+  storySource: 'https://blockstream.info/block/000000000000048b95347e83192f69cf0366076336c639f9b7228e9ba171342e',
   play,
 };
 

@@ -18,12 +18,8 @@ const MAJORITY = 70;
 const MINORITY = 20;
 
 export const twice: Chapter = {
-  intro: () => t('money.twice.intro'),
   mining: 'off',
-  story: {
-    text: () => t('money.twice.story'),
-    source: 'https://www.coinbase.com/blog/deep-chain-reorganization-detected-on-ethereum-classic-etc',
-  },
+  storySource: 'https://www.coinbase.com/blog/deep-chain-reorganization-detected-on-ethereum-classic-etc',
   play,
 };
 

@@ -19,12 +19,8 @@ const BLOCKS = 3;
 const REPLAY_MS = 4_000;
 
 export const join: Chapter = {
-  intro: () => t('net.join.intro'),
   mining: 'off',
-  story: {
-    text: () => t('net.join.story'),
-    source: 'https://bitcoin.stackexchange.com/questions/119507/how-did-peer-discovery-work-in-bitcoin-v0-1',
-  },
+  storySource: 'https://bitcoin.stackexchange.com/questions/119507/how-did-peer-discovery-work-in-bitcoin-v0-1',
   play,
 };
 

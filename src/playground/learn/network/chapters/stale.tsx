@@ -12,9 +12,8 @@ import { estimatedPercent, stalePercent } from '../stale-share.js';
 const BITCOIN_TRAVEL_MS = 12_600;
 
 export const stale: Chapter = {
-  intro: () => t('net.stale.intro'),
   mining: 'off',
-  story: { text: () => t('net.stale.story'), source: 'https://doi.org/10.1109/P2P.2013.6688704' },
+  storySource: 'https://doi.org/10.1109/P2P.2013.6688704',
   play,
 };
 

@@ -23,12 +23,8 @@ import { drawnView, nextView, readView, viewWhen } from '../view.js';
 const HEALING_MS = 15_000;
 
 export const stop: Chapter = {
-  intro: () => t('net.stop.intro'),
   mining: 'off',
-  story: {
-    text: () => t('net.stop.story'),
-    source: 'https://github.com/bitcoin/bitcoin/blob/master/doc/release-notes/release-notes-0.10.1.md',
-  },
+  storySource: 'https://github.com/bitcoin/bitcoin/blob/master/doc/release-notes/release-notes-0.10.1.md',
   play,
 };
 

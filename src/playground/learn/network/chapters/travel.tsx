@@ -30,12 +30,9 @@ interface Trial extends Journey {
 }
 
 export const travel: Chapter = {
-  intro: () => t('net.travel.intro', { n: labNodes.value.length, lesson: t('top.blocks') }),
+  introValues: () => ({ n: labNodes.value.length, lesson: t('top.blocks') }),
   mining: 'off',
-  story: {
-    text: () => t('net.travel.story'),
-    source: 'https://github.com/bitcoin/bips/blob/master/bip-0152.mediawiki',
-  },
+  storySource: 'https://github.com/bitcoin/bips/blob/master/bip-0152.mediawiki',
   play,
 };
 

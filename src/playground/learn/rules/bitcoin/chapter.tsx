@@ -18,11 +18,7 @@ const AMOUNT_DIGIT = 6;
 const MEASURE_MS = 2_000;
 
 export const bitcoin: Chapter = {
-  intro: () => t('rules.bitcoin.intro'),
-  story: {
-    text: () => t('rules.bitcoin.story'),
-    source: 'https://cryptoglobe.com/latest/2021/01/the-story-of-satoshis-first-ever-bitcoin-transaction',
-  },
+  storySource: 'https://cryptoglobe.com/latest/2021/01/the-story-of-satoshis-first-ever-bitcoin-transaction',
   play,
 };
 

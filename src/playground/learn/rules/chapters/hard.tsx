@@ -17,13 +17,9 @@ const COINS_CENTS = 1_000;
 const WALLETS = ['alice', 'bob'];
 
 export const hard: Chapter = {
-  intro: () => t('rules.hard.intro'),
   mining: 'off',
-  story: {
-    text: () => t('rules.hard.story'),
-    source:
-      'https://github.com/Bitcoin-ABC/bitcoin-abc/blob/201b035203cfde1b7a35e8cda515160ed1779403/doc/abc/uahf-technical-spec.md',
-  },
+  storySource:
+    'https://github.com/Bitcoin-ABC/bitcoin-abc/blob/201b035203cfde1b7a35e8cda515160ed1779403/doc/abc/uahf-technical-spec.md',
   play,
 };
 

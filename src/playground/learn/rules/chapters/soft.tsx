@@ -11,9 +11,8 @@ import { PowerSlider } from '../power-slider.jsx';
 const ROUNDS = 2;
 
 export const soft: Chapter = {
-  intro: () => t('rules.soft.intro'),
   mining: 'off',
-  story: { text: () => t('rules.soft.story'), source: 'https://bitcoin.org/en/alert/2015-07-04-spv-mining' },
+  storySource: 'https://bitcoin.org/en/alert/2015-07-04-spv-mining',
   play,
 };
 

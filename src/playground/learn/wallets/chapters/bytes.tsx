@@ -7,7 +7,7 @@ import { getBytes, send } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
 import { isInStep, mineTo } from '../../money/purse.js';
 import { branchOf, liveNode, type LiveNode } from '../../world.js';
-import { chapterOf, guessOf } from '../chapter-parts.js';
+import { guessOf } from '../chapter-parts.js';
 import { onePayment } from '../pay.js';
 import { PhoneStage } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
@@ -27,7 +27,7 @@ interface Sizes {
   readonly branchBytes: number;
 }
 
-export const bytes: Chapter = chapterOf('bytes', 'https://bitcoin.org/bitcoin.pdf', play);
+export const bytes: Chapter = { mining: 'off', storySource: 'https://bitcoin.org/bitcoin.pdf', play };
 
 function play(): Play {
   const node = liveNode();

@@ -9,13 +9,13 @@ import { isInStep, mineTo, signAs, type Postable } from '../../money/purse.js';
 import { practiceWallet } from '../../../../consensus/coins/wallet.js';
 import { waitUntil } from '../../watched-step.js';
 import { branchOf, heightOf } from '../../world.js';
-import { chapterOf, guessOf, twoNodes } from '../chapter-parts.js';
+import { guessOf, twoNodes } from '../chapter-parts.js';
 import { PhoneStage } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
 
 const PRICE_CENTS = 1_000;
 
-export const cut: Chapter = chapterOf('cut', 'https://eprint.iacr.org/2015/263', play);
+export const cut: Chapter = { mining: 'off', storySource: 'https://eprint.iacr.org/2015/263', play };
 
 function play(): Play {
   const [near, far] = twoNodes();

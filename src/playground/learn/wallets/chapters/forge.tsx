@@ -10,7 +10,7 @@ import { mineOwnBlock, sendOwnBlock } from '../../money/own-block.js';
 import { isInStep, keyOf, mineTo, postableOf, randomWallet } from '../../money/purse.js';
 import { askEveryNode, checkAnswer, Verdicts, type Attempt } from '../../money/verdicts.jsx';
 import { branchOf, liveNodes } from '../../world.js';
-import { chapterOf, guessOf, twoNodes } from '../chapter-parts.js';
+import { guessOf, twoNodes } from '../chapter-parts.js';
 import { forgingNode } from '../lying-node.js';
 import { PhoneStage } from '../phone-picture.jsx';
 import { EVES_NODE, honest, Phone, walletNodeOf } from '../phone.js';
@@ -20,7 +20,11 @@ const NO_SUCH_OUTPUT = 'bad-txns-inputs-missingorspent';
 /** One block would only tie with Eve's. */
 const HONEST_BLOCKS = 2;
 
-export const forge: Chapter = chapterOf('forge', 'https://bitcoin.org/en/alert/2015-07-04-spv-mining', play);
+export const forge: Chapter = {
+  mining: 'off',
+  storySource: 'https://bitcoin.org/en/alert/2015-07-04-spv-mining',
+  play,
+};
 
 function play(): Play {
   const [node] = twoNodes();

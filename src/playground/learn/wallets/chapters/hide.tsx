@@ -7,7 +7,7 @@ import { rich, t } from '../../../../page/model/format.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
 import { balanceAt, isInStep, mineTo } from '../../money/purse.js';
 import { heightOf, liveNode, liveNodes, namesOf } from '../../world.js';
-import { chapterOf, guessOf } from '../chapter-parts.js';
+import { guessOf } from '../chapter-parts.js';
 import { hidingNode } from '../lying-node.js';
 import { onePayment } from '../pay.js';
 import { AskedName, PhoneStage } from '../phone-picture.jsx';
@@ -16,7 +16,7 @@ import { EVES_NODE, honest, Phone, walletNodeOf } from '../phone.js';
 const GIFT_CENTS = 2_000;
 const PRICE_CENTS = 1_500;
 
-export const hide: Chapter = chapterOf('hide', 'https://eprint.iacr.org/2014/763', play);
+export const hide: Chapter = { mining: 'off', storySource: 'https://eprint.iacr.org/2014/763', play };
 
 function play(): Play {
   const node = liveNode();

@@ -7,7 +7,7 @@ import type { Chapter, Play, Step } from '../../chapter.js';
 import { isInStep, mineTo, randomWallet, signAs } from '../../money/purse.js';
 import { askEveryNode, checkAnswer, Verdicts, type Attempt } from '../../money/verdicts.jsx';
 import { liveNode } from '../../world.js';
-import { chapterOf, guessOf } from '../chapter-parts.js';
+import { guessOf } from '../chapter-parts.js';
 import { onePayment } from '../pay.js';
 import { PhoneStage, type Secret } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
@@ -16,11 +16,11 @@ const GIFT_CENTS = 2_000;
 const PRICE_CENTS = 500;
 const IDLE_BLOCKS = 3;
 
-export const keys: Chapter = chapterOf(
-  'keys',
-  'https://www.theguardian.com/technology/2013/nov/27/hard-drive-bitcoin-landfill-site',
+export const keys: Chapter = {
+  mining: 'off',
+  storySource: 'https://www.theguardian.com/technology/2013/nov/27/hard-drive-bitcoin-landfill-site',
   play,
-);
+};
 
 function play(): Play {
   const node = liveNode();
