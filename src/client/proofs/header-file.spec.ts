@@ -42,3 +42,8 @@ describe('a header file', () => {
     await expect(other).rejects.toMatchObject({ code: 'other-network' });
   });
 });
+
+it('refuses a page of headers that are not hex, instead of leaving it out', async () => {
+  const headers = async () => ({ length: 1, tip: '', from: 0, headers: ['zz'.repeat(80)] });
+  await expect(continueHeaders({ headers }, new Uint8Array(), {})).rejects.toThrow('from height 0');
+});

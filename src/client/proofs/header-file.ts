@@ -42,7 +42,11 @@ export async function continueHeaders(
   }
   const parts = [kept.subarray(0, from * HEADER_BYTES)];
   for (let height = from; page.headers.length > 0; page = await headers(height)) {
-    parts.push(bytesOfHex(page.headers.join('')));
+    const bytes = bytesOfHex(page.headers.join(''));
+    if (bytes.length !== page.headers.length * HEADER_BYTES) {
+      throw new MinichainError({ code: 'not-a-node', detail: `the headers from height ${height} on are malformed` });
+    }
+    parts.push(bytes);
     height += page.headers.length;
     if (height >= page.length) break;
   }
