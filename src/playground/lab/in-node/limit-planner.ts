@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { Injectable } from '@nestjs/common';
 import type { Status } from '../../../client/answers.js';
-import { isTlsFailure } from '../../../client/http/connection-reason.js';
 import { ABSENT_MS, isLabOff } from '../../../client/lab/lab-absence.js';
 import { MinichainError } from '../../../client/minichain-error.js';
 import { HttpProblem } from '../../../node/base/common/http/http-problem.js';
@@ -61,12 +60,11 @@ function startOf(chosen: readonly NodeWithLimit[], wish: LimitWish, nodes: reado
  * @throws HttpProblem if the node is named but absent, or runs with a tip that this node cannot learn.
  */
 async function read({ nodeId, url, problem }: OtherNode, isNamed: boolean, caller: Caller): Promise<NodeWithLimit[]> {
-  const absent = (reason: string): [] => {
+  if (problem !== null) {
     if (!isNamed) return [];
-    const detail = `no node was changed, because ${nodeId} is absent (${reason})`;
+    const detail = `no node was changed, because ${nodeId} is absent (${problem})`;
     throw new HttpProblem(502, 'node-unreachable', detail, {}, { nodeId });
-  };
-  if (problem !== null) return absent(problem);
+  }
   const get = async <T>(path: string): Promise<T> =>
     (await httpFor(caller, url).json<T>('GET', path, undefined, { timeoutMs: ABSENT_MS })).body;
   try {
@@ -74,7 +72,6 @@ async function read({ nodeId, url, problem }: OtherNode, isNamed: boolean, calle
     return [{ nodeId, height, limit }];
   } catch (error) {
     if (!(error instanceof MinichainError)) throw error;
-    if (error.status === undefined && !isTlsFailure(error.cause)) return absent(error.detail);
     if (isLabOff(error) && !isNamed) return [];
     throw notAsked(nodeId, error);
   }
