@@ -20,11 +20,7 @@ services:
   # These two do not run, but `down -v` deletes every volume that they name.
   lab:
     deploy: { replicas: 0 }
-    volumes:
-      - members-lab:/lab
-      - member1:/nodes/node-1/data
-      - member2:/nodes/node-2/data
-      - member3:/nodes/node-3/data
+    volumes: ['members-lab:/lab']
 
   wake:
     deploy: { replicas: 0 }

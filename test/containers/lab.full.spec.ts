@@ -226,7 +226,8 @@ describeWithEngine("Compose's service lab", () => {
     // A killed lab leaves its socket behind.
     await lab.compose('kill lab');
     await lab.compose('up -d lab');
-    await lab.compose("exec -T -w /nodes/node-2/data lab sh -c 'rmdir node.db && mv kept.db node.db'");
+    await lab.compose("run --rm --no-deps --entrypoint sh node2 -c 'rmdir node.db && mv kept.db node.db'");
+    await lab.compose('restart node2');
     await lab.expectAllRunning();
   });
 
