@@ -129,7 +129,7 @@ describe('errors', () => {
 
   it.each([
     [['statsu'], "minichain: unknown command 'statsu' (Did you mean status?); see `minichain --help`\n"],
-    [['lab', 'remove', 'node-4'], "minichain: unknown command 'remove'; see `minichain lab --help`\n"],
+    [['lab', 'banish', 'node-4'], "minichain: unknown command 'banish'; see `minichain lab --help`\n"],
     [['lab', 'shap', 'line', '--delay', '5'], "unknown command 'shap' (Did you mean shape?)"],
     [['peers', 'drop'], "unknown command 'drop'"],
     [['cluster', 'remove'], "unknown command 'remove'"],
