@@ -74,7 +74,9 @@ it("runs twelve nodes, and gives the reader's nodes and chain back when the less
   }
   const addedUrls = inLesson.cluster!.nodes.slice(3).map(({ url }) => url);
   expect(await Promise.all(addedUrls.map(isServing))).toEqual(Array(9).fill(false));
-  expect(addedFolders()).toEqual([]);
+  // The folders end with the lesson's chain.
+  expect(addedFolders().filter((path) => !path.startsWith('chains'))).toEqual([]);
+  expect((await cluster.lab(1)).cluster!.stopped).toBeUndefined();
 });
 
 it('a chapter of "Network" survives a second tab, failed reads and a restart, and spares my chain', async () => {

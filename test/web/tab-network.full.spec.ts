@@ -48,7 +48,7 @@ it('minichain.html adds a node, and goes on while node-1 is down', async () => {
   await headline(/^All 5 nodes agree on block 2\./).waitFor();
 });
 
-it("minichain.html keeps an added node's data through a kill, and its entries through a chain change", async () => {
+it("minichain.html keeps an added node's data through a kill and a chain change, until it is removed", async () => {
   const [one] = tab.nodes;
   const chain = await tab.newChain({ difficulty: 1 });
   const [added] = await tab.add(1);
@@ -72,7 +72,12 @@ it("minichain.html keeps an added node's data through a kill, and its entries th
   await headline(/^All 4 nodes agree on block 1\./).waitFor();
 
   await one.ask('POST /lab/chains/:name', { params: { name: chain } });
+  await page.locator('.lab').getByText('can start node-4 again').waitFor();
+  await one.ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-4', verb: 'start' } });
   await waitFor('node-1 has the entry of node-4', () => one.ask('GET /transactions/:id', { params: { id } }));
+  const { body: lab } = await one.ask('POST /lab/nodes/:id/remove', { params: { id: 'node-4' } });
+  expect([lab.cluster!.nodes.length, lab.cluster!.stopped]).toEqual([3, undefined]);
+  await station(page, 4).waitFor({ state: 'detached' });
 
   await page.reload();
   await page.getByText('Three nodes, connected. Nothing mined yet.').waitFor();
