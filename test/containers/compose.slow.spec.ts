@@ -61,6 +61,8 @@ describeWithEngine('docker-compose.yml', () => {
     const output = await inClone(commands.replace('./minichain chain --follow', './minichain lab reset'));
     expect(output).toContain('"status":"confirmed"');
     expect(output).toContain('node-4');
+    // The tour has removed its own node, so this one gets the same id.
+    expect(await inClone('./minichain lab add')).toMatch(/^node-4 /m);
     await expect.poll(scraped, POLL).toBe(4);
 
     await inClone('./minichain lab shape line');

@@ -72,7 +72,10 @@ it("minichain.html keeps an added node's data through a kill and a chain change,
   await headline(/^All 4 nodes agree on block 1\./).waitFor();
 
   await one.ask('POST /lab/chains/:name', { params: { name: chain } });
-  await page.locator('.lab').getByText('can start node-4 again').waitFor();
+  await waitFor('node-4 is listed as stopped', async () => {
+    const { cluster, chains } = (await one.ask('GET /lab', {})).body;
+    return chains!.some(({ name, isCurrent }) => name === chain && isCurrent) && cluster!.stopped?.[0] === 'node-4';
+  });
   await one.ask('POST /lab/nodes/:id/:verb', { params: { id: 'node-4', verb: 'start' } });
   await waitFor('node-1 has the entry of node-4', () => one.ask('GET /transactions/:id', { params: { id } }));
   const { body: lab } = await one.ask('POST /lab/nodes/:id/remove', { params: { id: 'node-4' } });
