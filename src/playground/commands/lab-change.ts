@@ -4,6 +4,7 @@ import { print, type ClientOptions } from '../../cli/kit/ask/client-command.js';
 import type { Answer, NodeClient } from '../../cli/kit/ask/node-client.js';
 import { printable } from '../../cli/kit/output/format.js';
 import { widthOf, type Terminal } from '../../cli/kit/output/terminal.js';
+import type { Nodes } from '../lab/state/lab-change.js';
 import { faultsOf, type Fault } from './lab-faults.js';
 import {
   errorOf,
@@ -40,14 +41,14 @@ export interface Change {
   readonly report: (outcome: Outcome, width: number) => string;
   /** Returns what --json prints. The default is the state of the addressed node. */
   readonly json?: (shown: PresentNode, nodes: readonly LabNode[]) => string;
-  /** The nodes that the user has named. The command fails if one of them misses the change. */
-  readonly named?: readonly string[];
+  /** The nodes to change. The command fails if a node that is named here misses the change. */
+  readonly chosen?: Nodes;
 }
 
-/** Returns the nodes that --node and an argument name, and the value of the request's field `nodes`. */
-export function chosenNodes(nodeIds: readonly string[], { node }: ClientOptions): [string[], string[] | 'all'] {
+/** Returns the request's field `nodes`: those that --node and an argument name, or else all. */
+export function chosenNodes(nodeIds: readonly string[], { node }: ClientOptions): string[] | 'all' {
   const named = [...new Set(node === undefined ? nodeIds : [node, ...nodeIds])];
-  return [named, named.length === 0 ? 'all' : named];
+  return named.length === 0 ? 'all' : named;
 }
 
 /**
@@ -55,7 +56,7 @@ export function chosenNodes(nodeIds: readonly string[], { node }: ClientOptions)
  * @throws CliError
  */
 export async function changeLab(change: Change, options: ClientOptions, terminal: Terminal): Promise<void> {
-  const { send, report, json, named = [] } = change;
+  const { send, report, json, chosen = 'all' } = change;
   const found = await survey(options, terminal);
   const [first, ...others] = found;
   if (options.node !== undefined) nodeNamed(found, options.node);
@@ -77,7 +78,7 @@ export async function changeLab(change: Change, options: ClientOptions, terminal
     name: nodeId ?? url,
     reason: printable(reason, MAX_REASON_CHARS),
   }));
-  const fatal = missed.find(({ name }) => named.includes(name));
+  const fatal = missed.find(({ name }) => chosen !== 'all' && chosen.includes(name));
   for (const one of missed)
     if (one !== fatal) warn(terminal, `${printable(one.name)} has missed this change: ${one.reason}`);
   if (fatal === undefined) return;

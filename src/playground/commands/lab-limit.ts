@@ -60,10 +60,10 @@ function parseNodeIds(text: string, earlier: readonly string[] = []): string[] {
 /** @throws CliError before any change if a named node is unknown or absent. */
 async function changeLimit(max: number | 'off', options: LimitOptions, terminal: Terminal): Promise<void> {
   const { on = [], breakAway, node: _node, ...common } = options;
-  const [named, nodes] = chosenNodes(on, options);
+  const nodes = chosenNodes(on, options);
   const advise = (problem: string, command: string, exitCode: ExitCode): CliError =>
     new CliError(`${problem}:\n${commandOf(command, common, terminal)}`, exitCode);
-  if (breakAway && (max === 'off' || named.length === 0)) {
+  if (breakAway && (max === 'off' || nodes === 'all')) {
     const problem = '--break-away needs a limit and the nodes that break away, as in';
     throw advise(problem, 'lab limit 2 --break-away --on node-3', EXIT.usage);
   }
@@ -78,7 +78,7 @@ async function changeLimit(max: number | 'off', options: LimitOptions, terminal:
       const need = `the other nodes need a limit of ${max} to break away from. First run`;
       throw advise(need, `lab limit ${max} --on ${lacking}`, EXIT.failed);
     });
-  await changeLab({ send, report: showLimits, json: statesJson, named }, options, terminal);
+  await changeLab({ send, report: showLimits, json: statesJson, chosen: nodes }, options, terminal);
 }
 
 function showLimits({ nodes }: Outcome, width: number): string {

@@ -66,9 +66,9 @@ export class AddedNodes {
     for (const { nodeId, path } of folders) {
       this.#stopped.set(this.#takenIds.includes(nodeId) ? this.#freeId(recordedIds) : nodeId, path);
     }
-    const [first, ...more] = this.#stopped.keys();
+    const [first] = this.#stopped.keys();
     if (first === undefined) return;
-    const count = plural(1 + more.length, 'added node');
+    const count = plural(this.#stopped.size, 'added node');
     cluster.print(`This chain has ${count}, now stopped. To start ${first}, run:\n  ${cluster.startCommand(first)}`);
   }
 

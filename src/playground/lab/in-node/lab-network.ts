@@ -38,7 +38,7 @@ export class LabNetwork {
     private readonly peers: PeersService,
     private readonly labNodes: LabNodes,
   ) {
-    peers.events.on('disconnected', ({ nodeId }) => this.#remember(nodeId));
+    peers.events.on('disconnected', ({ nodeId }) => this.#disconnected.set(nodeId, true));
     peers.events.on('connected', () => {
       // This node has no token of its own for the others.
       if (this.isAlone && !config.http.requireReadToken) void labNodes.learnIds();
@@ -142,9 +142,5 @@ export class LabNetwork {
     checkKnown(nodeId, new Set([...this.known, ...peerIds]));
     if (!this.isOwn(nodeId)) return;
     throw new HttpProblem(400, 'own-node', `${nodeId} is this node; name the node at the other end of the link`);
-  }
-
-  #remember(nodeId: string): void {
-    this.#disconnected.set(nodeId, true);
   }
 }
