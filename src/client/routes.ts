@@ -114,6 +114,7 @@ export interface Routes {
       readonly from?: number | undefined;
       readonly to?: number | undefined;
       readonly limit?: number | undefined;
+      readonly runs?: boolean | undefined;
     };
     answer: Forks;
   };

@@ -123,7 +123,7 @@ const QUERIES = {
   'GET /chain/pace': ['blocks'],
   'GET /lab/messages': ['after', 'about', 'kind', 'peer', 'routine', 'notify', 'limit', 'entryLimit'],
   'GET /headers': ['from', 'limit'],
-  'GET /forks': ['from', 'to', 'limit'],
+  'GET /forks': ['from', 'to', 'limit', 'runs'],
   'GET /transactions': ['author', 'from', 'limit'],
   'GET /transactions/:id/proof': ['headers', 'signers', 'block'],
   'GET /history': ['key', 'author', 'since', 'until', 'after', 'order', 'limit'],

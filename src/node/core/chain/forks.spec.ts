@@ -26,6 +26,11 @@ it('GET /forks shows the newest heights, with runs', async () => {
   expect(json.tip).toEqual({ height: 151, hash: rest.node.chain.tip.hash });
 });
 
+it('GET /forks lists every block if the caller wants no runs', async () => {
+  const { json } = await rest.get('/forks?runs=false');
+  expect([json.runs, json.blocks.length]).toEqual([[], 100]);
+});
+
 it('GET /forks shows a range, with its side blocks', async () => {
   const { json } = await rest.get('/forks?from=1&to=2');
   const shown = json.blocks.map(({ height, status }: { height: number; status: string }) => `${height} ${status}`);
@@ -43,7 +48,7 @@ it.each([
   ['from=-1', 'from: expected a whole number from 0 up, got "-1"'],
   ['to=x', 'to: expected a whole number from 0 up, got "x"'],
   ['limit=0', 'limit: expected a whole number from 1 up, got the number 0'],
-  ['count=5', 'unknown query parameter "count"; known here: "from", "to", "limit"'],
+  ['count=5', 'unknown query parameter "count"; known here: "from", "to", "limit", "runs"'],
 ])('GET /forks?%s is rejected with a message that says what is expected', async (query, detail) => {
   const { status, json } = await rest.get(`/forks?${query}`);
   expect([status, json.code, json.detail]).toEqual([400, 'invalid-request', detail]);

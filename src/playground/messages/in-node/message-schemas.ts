@@ -1,12 +1,11 @@
 import { z } from 'zod';
-import { expected } from '../../../node/base/common/http/http-input.js';
+import { expected, flagText } from '../../../node/base/common/http/http-input.js';
 import { MESSAGE_KINDS } from '../kinds.js';
 
 const DEFAULT_LIMIT = 200;
 const MAX_LIMIT = 1_000;
 
 const kind = z.enum(MESSAGE_KINDS, { error: expected(`one of ${MESSAGE_KINDS.join(', ')}`) });
-const flag = z.enum(['true', 'false'], { error: expected('true or false') }).optional();
 const limitError = expected(`a whole number from 1 to ${MAX_LIMIT}`);
 const limit = z.coerce
   .number({ error: limitError })
@@ -29,8 +28,8 @@ export const messagesQuerySchema = z.object({
     .optional()
     .meta({ description: 'Only these kinds. May be repeated.' }),
   peer: z.string().optional().meta({ description: 'Only the messages to and from the peer with this node id.' }),
-  routine: flag.meta({ description: 'Also pings, refused dials and other routine messages.' }),
-  notify: flag.meta({
+  routine: flagText.meta({ description: 'Also pings, refused dials and other routine messages.' }),
+  notify: flagText.meta({
     description:
       'Send a `messages` event when there is more to read. With `routine=false`, routine messages do not count.',
   }),

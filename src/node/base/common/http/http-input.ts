@@ -44,6 +44,9 @@ export function bodyError(
       : expected(what)(issue);
 }
 
+/** Schema for an optional switch in a query. */
+export const flagText = z.enum(['true', 'false'], { error: expected('true or false') }).optional();
+
 /**
  * Schema for a whole number in a path or query. Only digits are accepted, unlike Number(), which also parses '', ' 1',
  * '1e3' and '0x10'. `max` defaults to the largest safe integer. `documented` is merged into the OpenAPI schema.

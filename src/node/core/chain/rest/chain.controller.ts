@@ -1,7 +1,7 @@
 import { Controller, Get, Param, Query, type StreamableFile } from '@nestjs/common';
 import { ApiOkResponse, ApiOperation, ApiTags } from '@nestjs/swagger';
 import { z } from 'zod';
-import { expected, hashText, integerText } from '../../../base/common/http/http-input.js';
+import { expected, flagText, hashText, integerText } from '../../../base/common/http/http-input.js';
 import { answerBytes, formatQuerySchema, otherContent } from '../../../base/common/http/raw-format.js';
 import { HttpProblem } from '../../../base/common/http/http-problem.js';
 import { Reads } from '../../../base/common/http/operation.js';
@@ -62,6 +62,7 @@ const forksQuerySchema = z.object({
         "Maximum number of `blocks`. The lowest heights are left out to meet it, and the response's `from` says where it begins. A height is never split, so the highest one can exceed the limit.",
     },
   ).optional(),
+  runs: flagText.meta({ description: 'With `false`, the response lists every block, and has no `runs`.' }),
 });
 
 const paceQuerySchema = z.object({
@@ -137,7 +138,7 @@ export class ChainController {
     if (to - from >= MAX_HEIGHTS) {
       throw invalidRange(`expected at most ${MAX_HEIGHTS} heights, got ${to - from + 1} (${from} to ${to})`);
     }
-    const { blocks, ...head } = this.forkQueries.forks(from, to, query.limit);
+    const { blocks, ...head } = this.forkQueries.forks(from, to, query.limit, query.runs !== 'false');
     return answerJson(textWithList(head, 'blocks', textsOf(blocks)));
   }
 

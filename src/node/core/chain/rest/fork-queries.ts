@@ -59,8 +59,9 @@ export class ForkQueries {
    * the caller iterates. For a corrupt block, the miner and entry count are null.
    * @param limit maximum number of blocks to list. The lowest heights are left out to meet it, but never the highest
    * one that has blocks to list.
+   * @param hasRuns whether long ranges without forks are summarised.
    */
-  forks(lowest: number, to: number, limit = Infinity): LazyForks {
+  forks(lowest: number, to: number, limit = Infinity, hasRuns = true): LazyForks {
     const { tip } = this.chain;
     const { tree } = this.chain.state;
     const orphans = this.#orphansBetween(lowest, to >= tree.topHeight ? Infinity : to);
@@ -70,7 +71,8 @@ export class ForkQueries {
     let count = orphans.filter(({ height }) => height > tree.topHeight).length;
     let from = lowest;
     let lastListed: number | undefined;
-    for (const part of this.#partsDownwards(lowest, to, new Set(orphansAt.keys()))) {
+    const highestInRun = hasRuns ? tip.height - SHOWN_BELOW_TIP : -1;
+    for (const part of this.#partsDownwards(lowest, to, highestInRun, new Set(orphansAt.keys()))) {
       if (typeof part !== 'number') {
         runs.push(part);
         continue;
@@ -135,10 +137,14 @@ export class ForkQueries {
    * response summarises as runs. A height qualifies for a run only if it and the heights directly above and below it
    * each have a single block. This keeps the block where a fork begins out of the runs, so that it is listed.
    */
-  *#partsDownwards(from: number, to: number, orphanHeights: ReadonlySet<number>): Generator<number | Run> {
+  *#partsDownwards(
+    from: number,
+    to: number,
+    highestInRun: number,
+    orphanHeights: ReadonlySet<number>,
+  ): Generator<number | Run> {
     const { tree } = this.chain.state;
     const isSingle = (height: number): boolean => tree.at(height).length === 1 && !orphanHeights.has(height);
-    const highestInRun = this.chain.tip.height - SHOWN_BELOW_TIP;
     const top = Math.min(to, tree.topHeight);
     let quiet = 0;
     let [isAboveSingle, isHereSingle] = [isSingle(top + 1), isSingle(top)];
