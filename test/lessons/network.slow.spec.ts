@@ -38,16 +38,31 @@ async function checkStaleBlocks(reader: Reader): Promise<void> {
   );
 }
 
-async function stopRaceByKill(reader: Reader): Promise<void> {
+async function raceWithoutCounting(reader: Reader): Promise<void> {
   await reader.click('.learn .onward button:last-child');
+  await reader.step();
+  const isLiveCount = ({ searchParams }: URL): boolean => searchParams.has('runs') && !searchParams.has('to');
+  const restore = reader.tab.intercept((_method, url, send) => (isLiveCount(url) ? new Promise(() => {}) : send()));
+  await reader.step();
+  await reader.tab.until('the race is over', () =>
+    /mining has stopped|got into|left out\./.test(reader.texts('.learn .task').join()),
+  );
+  expect((await reader.lab(1)).mining.mode).toBe('off');
+  await reader.hasStep();
+  restore();
+  const found = Number(/Stale: \d+ of (\d+)/.exec(reader.words('.stale-picture').join())![1]);
+  expect(found).toBeGreaterThanOrEqual(30);
+  expect(found).toBeLessThan(36);
+}
+
+async function stopRaceByKill(reader: Reader): Promise<void> {
   await reader.step();
   await reader.step();
   expect((await reader.lab(1)).mining.mode).toBe('always');
   await reader.tab.post(1, '/lab/nodes/node-5/kill');
-  await reader.tab.until('the chapter misses the node', () =>
-    reader.texts('.learn .late').join().includes('is not running'),
-  );
-  expect((await reader.lab(1)).mining.mode).toBe('off');
+  await reader.tab.until('the chapter misses the node', () => reader.has('.learn .error'));
+  expect(reader.texts('.learn .error')[0]).toMatch(/^node-5 is not running\. This chapter has stopped/);
+  await reader.tab.until('the race is over', async () => (await reader.lab(1)).mining.mode === 'entries');
 }
 
 playLesson('network', 'en', [
@@ -92,6 +107,7 @@ playLesson('network', 'en', [
     'Why ten minutes?',
     async (reader) => {
       await checkStaleBlocks(reader);
+      await raceWithoutCounting(reader);
       await stopRaceByKill(reader);
     },
   ],

@@ -34,6 +34,22 @@ export class VirtualTab {
     return this.#window.document;
   }
 
+  get nowMs(): number {
+    return Math.floor(this.#machine.clock.nowMs());
+  }
+
+  /**
+   * Lets `handle` decide what becomes of each request of the page.
+   * @returns a function that undoes this.
+   */
+  intercept(handle: (method: string, url: URL, send: () => Promise<Response>) => Promise<Response>): () => void {
+    const { scope } = this.#page;
+    const original = scope['fetch'] as typeof fetch;
+    scope['fetch'] = (url: string, init?: RequestInit) =>
+      handle(init?.method ?? 'GET', new URL(url), () => original(url, init));
+    return () => void (scope['fetch'] = original);
+  }
+
   /** Lets virtual time pass. @throws Error if the page or a node has logged an error. */
   async pass(ms: number): Promise<void> {
     const { clock, faults } = this.#machine;

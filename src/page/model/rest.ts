@@ -10,6 +10,7 @@ import { locale, type TextName } from '../../common/text/texts.js';
 import { noteWrite } from './double-click.js';
 import { t } from './format.js';
 import { fetchFor, hasRespondedSince, meantGenesis } from './meant-chain.js';
+import { countWrite } from './possible-writes.js';
 import { canReload } from './reload.js';
 import { chapterAddress } from './route.js';
 import { readTokens, writeTokens } from './tokens.js';
@@ -189,11 +190,11 @@ export async function send<R extends Route>(
     const http = new Http(node, { token, fetch });
     if (isBackground) return (await http.json<AnswerOf<R>>(method, path, body, { idempotencyKey })).body;
     try {
-      const answer = await whileResponding(
+      const answer = whileResponding(
         ({ signal }) => checkHealth(node, http, { signal, timeoutMs: absentMs }),
         (signal) => http.json<AnswerOf<R>>(method, path, body, { signal, timeoutMs: Infinity, idempotencyKey }),
       );
-      return answer.body;
+      return (await countWrite(answer)).body;
     } catch (error) {
       if (!(error instanceof MinichainError)) throw error;
       if (error.code === 'timeout') throw new UnansweredWrite(error);

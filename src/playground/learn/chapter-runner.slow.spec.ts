@@ -4,16 +4,18 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } 
 import { startRestApp, type RestApp } from '../../../test/support/rest-app.js';
 import { addTexts } from '../../common/text/texts.js';
 import { readLanguage } from '../../page/language/language-folder.js';
+import { MinichainError } from '../../client/minichain-error.js';
 import { announcement } from '../../page/model/announce.js';
 import { news, showNews } from '../../page/model/news.js';
 import { change, home, homeUrl, setServingUrl } from '../../page/model/node-states.js';
 import { openReplay, replay } from '../../page/model/replay.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { isFollowing, pan } from '../../page/tree/camera.js';
-import type { Chapter, LoadedLesson, Step } from './chapter.js';
+import type { Chapter, Fact, LoadedLesson, Step } from './chapter.js';
 import { begin, end, guess, chapterState, press } from './chapter-runner.js';
+import { endsAt, followed, mined, notFollowed, notMined, rivals, tied } from './facts.js';
 import { waitUntil, watchedStep } from './watched-step.js';
-import { branchOf, liveNode, liveNodes, mineAt } from './world.js';
+import { branchOf, liveNode, liveNodes, mineAt, postTo } from './world.js';
 
 // There is no window to navigate or scroll.
 vi.mock(import('../../page/model/route.js'), async (original) => ({
@@ -25,6 +27,8 @@ vi.stubGlobal('document', { hidden: false });
 // Only the page's build has the module of lazily loaded texts. All of them are added here instead.
 vi.mock('../../page/language/language.jsx', () => ({ loadTexts: async () => {} }));
 addTexts(readLanguage('en'));
+
+const HALFWAY = 'This chapter has stopped in the middle of a step, so it draws no conclusion.';
 
 let app: RestApp;
 
@@ -39,10 +43,10 @@ afterEach(() => {
 });
 afterAll(() => app.close());
 
-function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}): Chapter {
+function chapterOf(steps: readonly Step[], more: Partial<Chapter> = {}, facts: readonly Fact[] = []): Chapter {
   return {
     storySource: '',
-    play: () => ({ steps, explain: () => ['That is', 'why.'] }),
+    play: () => ({ steps, facts: () => facts, explain: () => ['That is', 'why.'] }),
     ...more,
   };
 }
@@ -145,7 +149,7 @@ describe('a step', () => {
     const failing = watchedStep({ text: () => 'Watch.' }, () => Promise.reject(new Error('No luck.')));
     await open(step(), failing);
     await press();
-    expect(chapterState.value).toMatchObject({ phase: 'stopped', error: 'No luck.' });
+    expect(chapterState.value).toMatchObject({ phase: 'stopped', error: `No luck. ${HALFWAY}` });
   });
 
   it('whose node has gone says so', async () => {
@@ -162,7 +166,19 @@ describe('a step', () => {
     expect(chapterState.value?.phase).toBe('over');
   });
 
-  it('that fails shows the reason, and can be tried again', async () => {
+  it('that fails after a write stops the chapter', async () => {
+    await open(step({ act: () => mineAt(liveNode()).then(() => Promise.reject(new Error('No luck.'))) }));
+    await press();
+    expect(chapterState.value).toMatchObject({ phase: 'stopped', error: `No luck. ${HALFWAY}` });
+  });
+
+  it('whose only write was refused can be tried again', async () => {
+    await open(step({ act: () => postTo(liveNode(), '') }));
+    await press();
+    expect(chapterState.value).toMatchObject({ phase: 'ready', error: expect.stringMatching(/empty/i) });
+  });
+
+  it('that fails without a write shows the reason, and can be tried again', async () => {
     const act = vi.fn<() => Promise<void>>().mockRejectedValueOnce(new Error('No luck.'));
     await open(step({ act }));
     await press();
@@ -190,7 +206,10 @@ describe('a step', () => {
     const editor: Route = { name: 'past', id: '1/a' };
     let place: Route | undefined;
     const steps = [step({ hasHappened: () => place !== undefined }), step()];
-    begin(lessonOf(chapterOf([], { play: () => ({ steps, explain: () => [], place: () => place }) })), 1);
+    begin(
+      lessonOf(chapterOf([], { play: () => ({ steps, facts: () => [], explain: () => [], place: () => place }) })),
+      1,
+    );
     await reach('ready');
     vi.mocked(goTo).mockClear();
     pan(100, 0);
@@ -218,15 +237,57 @@ describe('a chapter', () => {
     expect(news.value).toBeUndefined();
   });
 
-  it.each(['resolve', 'reject'] as const)('ignores an action of the previous one that %ss late', async (settle) => {
-    const action = Promise.withResolvers<void>();
-    await open(step({ act: () => action.promise }), step());
+  it.each(['resolve', 'reject'] as const)('waits for an action of the previous one that %ss late', async (settle) => {
+    const [began, action] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    await open(step({ act: () => (began.resolve(), action.promise) }), step());
     const pressed = press();
-    await open(step(), step());
+    await began.promise;
+    begin(lessonOf(chapterOf([step(), step()])), 1);
+    await app.get('/status');
+    expect(chapterState.value?.phase).toBe('setting-up');
     if (settle === 'resolve') action.resolve();
     else action.reject(new Error('Too late.'));
     await pressed;
-    expect(chapterState.value).toMatchObject({ phase: 'ready', at: 0, error: '' });
+    await reach('ready');
+    expect(chapterState.value?.error).toBe('');
+  });
+
+  it('explains what the nodes confirm', async () => {
+    const id = await postTo(liveNode(), 'a fact');
+    const { hash, height } = await mineAt(liveNode());
+    const facts = [
+      mined(id, { hash, height }),
+      followed(hash),
+      endsAt(liveNode(), height),
+      notFollowed('f'.repeat(64)),
+    ];
+    begin(lessonOf(chapterOf([], {}, facts)), 1);
+    await reach('over');
+    const wrong = [
+      mined(id, { height: height + 1 }),
+      notMined(id),
+      notFollowed(hash),
+      rivals(hash, hash),
+      tied(hash, hash),
+    ];
+    expect(await Promise.all(wrong.map(async (fact) => fact()))).toEqual(wrong.map(() => false));
+  });
+
+  it.each([
+    ['its conclusion', (fact: Fact) => chapterOf([step()], {}, [fact])],
+    ['a step', (fact: Fact) => chapterOf([step(), step({ facts: () => [fact] })])],
+  ])('waits for a silent node, and stops if the fact of %s is false', async (_, chapterWith) => {
+    const fact = vi.fn<Fact>().mockRejectedValue(new MinichainError({ code: 'unreachable', detail: 'down' }));
+    begin(lessonOf(chapterWith(fact)), 1);
+    await reach('ready');
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] });
+    const pressed = press();
+    await vi.advanceTimersByTimeAsync(60_000);
+    expect(chapterState.value).toMatchObject({ phase: 'waiting', at: 0, isLate: true });
+    fact.mockResolvedValue(false);
+    await vi.advanceTimersByTimeAsync(10_000);
+    await pressed;
+    expect(chapterState.value).toMatchObject({ phase: 'stopped', error: expect.stringContaining('went differently') });
   });
 
   it('stops waiting when the reader closes the lesson', async () => {

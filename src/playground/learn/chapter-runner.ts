@@ -4,6 +4,7 @@ import { undefinedIfMissing } from '../../client/minichain-error.js';
 import { taskQueue } from '../../common/task-queue.js';
 import { START_LAB } from '../../common/chain-words/without-cluster.js';
 import { homeRestarts } from '../../page/model/changes.js';
+import { watchWrites } from '../../page/model/possible-writes.js';
 import { addressProblem, currentChain, haltedCount, lab, labNodes, lastKnownChain, readLab } from '../lab/page/lab.js';
 import { otherLease } from '../lab/page/lease.js';
 import { hasLookedForNodes } from '../lab/page/reach-nodes.js';
@@ -23,11 +24,12 @@ import { closeReplay, replay } from '../../page/model/replay.js';
 import { request, reasonOf } from '../../page/model/rest.js';
 import { goTo, type Route } from '../../page/model/route.js';
 import { followTip, isFollowing } from '../../page/tree/camera.js';
-import type { Chapter, LoadedLesson, Play } from './chapter.js';
+import type { Chapter, LoadedLesson, Play, Step } from './chapter.js';
 import { addedNodes, changedSettings, haltedNodes, otherLesson, outsideNodes, sandboxChain } from './losses.js';
 import { canChangeChain, isOfLesson } from './own-chains.js';
 import { releaseLab, takeLab, tolerateChanges, upset } from './ownership.js';
 import { hasLimits, setUp } from './set-up.js';
+import { troubleOf } from './trouble.js';
 import { until, type Condition } from './until.js';
 
 /**
@@ -35,6 +37,8 @@ import { until, type Condition } from './until.js';
  * time limit.
  */
 const LATE_MS = 30_000;
+/** A node that lags behind the others gets this many polls to confirm a fact. */
+const FACT_POLLS = 20;
 
 export interface ChapterState {
   readonly lesson: LoadedLesson;
@@ -72,7 +76,7 @@ export interface ChapterState {
  * Placeholder for use while the network is being set up. The real `Play` is created once the nodes are running, because
  * its texts contain the nodes' names.
  */
-const NOTHING: Play = { steps: [], explain: () => [] };
+const NOTHING: Play = { steps: [], facts: () => [], explain: () => [] };
 
 const ownState = signal<ChapterState | undefined>(undefined);
 export const chapterState: ReadonlySignal<ChapterState | undefined> = ownState;
@@ -86,7 +90,10 @@ let pinnedBy: AbortSignal | undefined;
  */
 let permission: 'unasked' | 'withheld' | 'granted' = 'unasked';
 
-/** Changes of the chain and the tidying up take turns, because a restart of the nodes cannot be cancelled. */
+/**
+ * Actions, changes of the chain and the tidying up take turns, because neither a write nor a restart of the nodes can
+ * be cancelled. So nothing that a run has begun reaches into the next one.
+ */
 const turns = taskQueue();
 
 export function begin(lesson: LoadedLesson, number: number): void {
@@ -160,6 +167,16 @@ function stop(error: string): void {
   change({ phase: 'stopped', play: NOTHING, at: 0, setUp: [], guesses: new Map(), error });
 }
 
+/** Stops the chapter, because its step is half done. Doing that step again would falsify the conclusion. */
+function stopHalfway(error: unknown): void {
+  stop(`${troubleOf(chapterState.peek()!.chapter) ?? reasonOf(error)} ${t('learn.halfway')}`);
+}
+
+/** Reports whether the step awaits its button. Afterwards, the chapter relies on what the reader has chosen. */
+export function mayChoose(): boolean {
+  return chapterState.value?.phase === 'ready';
+}
+
 export function placeOf(play: Play): Route {
   return play.place?.() ?? { name: 'overview' };
 }
@@ -186,15 +203,20 @@ export async function press(): Promise<void> {
   }
   change({ phase: 'acting', error: '' });
   showPicture();
+  const hasWritten = watchWrites();
   try {
-    await step.act?.(ended);
+    await act(step, ended);
     if (ended.aborted) return;
     if (step.isRepeated === true && !(await step.hasHappened())) return change({ phase: 'ready' });
   } catch (error) {
-    // The reader decides whether to repeat a write.
-    return ended.aborted ? undefined : change({ phase: 'ready', error: reasonOf(error) });
+    if (ended.aborted) return;
+    return hasWritten() ? stopHalfway(error) : change({ phase: 'ready', error: reasonOf(error) });
   }
-  await watch(ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
+  await watch(() => step.hasHappened(), ended).catch((error: unknown) => ended.aborted || stopHalfway(error));
+}
+
+function act(step: Step, ended: AbortSignal): Promise<unknown> {
+  return turns.run(() => (ended.aborted ? undefined : step.act?.(ended)));
 }
 
 async function prepare({ lesson, number, chapter }: ChapterState, ended: AbortSignal): Promise<void> {
@@ -237,7 +259,7 @@ async function prepare({ lesson, number, chapter }: ChapterState, ended: AbortSi
     dropOldNews();
     if (mining !== undefined && !hasLab) pin(ended);
     change({ play: chapter.play() });
-    await enter(0, ended).catch((error: unknown) => ended.aborted || stop(reasonOf(error)));
+    await enter(0, ended).catch((error: unknown) => ended.aborted || stopHalfway(error));
   } catch (error) {
     const command = commandFor(error);
     if (command !== undefined) await beginAfter(command, lesson, number, ended);
@@ -353,6 +375,9 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
   const step = play.steps[at];
   // Such a chapter starts its chain in the first step.
   if (chapter.needsNewChain && at === 1) pin(ended);
+  const isConfirmed = await confirm(step ?? play, ended);
+  if (ended.aborted) return;
+  if (!isConfirmed) return stop(t('learn.differently'));
   showPicture();
   if (step === undefined) {
     // The lab may have been changed a moment ago.
@@ -364,14 +389,29 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
   }
   change({ at, phase: step.button === undefined ? 'waiting' : 'ready', isLate: false, error: '' });
   announce(step.text());
-  if (step.button === undefined) await Promise.all([step.act?.(ended), watch(ended)]);
+  if (step.button !== undefined) return;
+  let hasActed = false;
+  await Promise.all([
+    act(step, ended).then(() => (hasActed = true)),
+    watch(() => hasActed && step.hasHappened(), ended),
+  ]);
+}
+
+/** Reports whether the nodes confirm the facts. A node that does not respond is waited for. */
+async function confirm(part: Step | Play, ended: AbortSignal): Promise<boolean> {
+  let misses = 0;
+  await waitFor(async () => {
+    const answers = await Promise.all((part.facts?.() ?? []).map(async (fact) => fact()));
+    return answers.every(Boolean) || ++misses === FACT_POLLS;
+  }, ended);
+  return misses < FACT_POLLS;
 }
 
 /** Waits, without a time limit, until the current step is complete. */
-async function watch(ended: AbortSignal): Promise<void> {
-  const { play, at } = chapterState.peek()!;
+async function watch(isComplete: Condition, ended: AbortSignal): Promise<void> {
+  const { at } = chapterState.peek()!;
   change({ phase: 'waiting' });
-  await waitFor(() => play.steps[at]!.hasHappened(), ended);
+  await waitFor(isComplete, ended);
   if (!ended.aborted) await enter(at + 1, ended);
 }
 

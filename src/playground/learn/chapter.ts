@@ -11,9 +11,17 @@ export interface Guess {
   readonly right: number;
 }
 
+/**
+ * Something that a text takes for granted, such as a tie. facts.ts has the usual ones.
+ * @throws MinichainError if a node does not respond.
+ */
+export type Fact = () => boolean | Promise<boolean>;
+
 /** One step of a chapter. It consists of an action and of the event in the network that completes the step. */
 export interface Step {
   text(): string;
+  /** What must be true before the step begins, if its text or the mark of a guess explains an outcome. */
+  facts?(): readonly Fact[];
   readonly guess?: Guess;
   /**
    * Whether an earlier guess is answered only during this step, and is therefore marked after it. That is the default
@@ -23,11 +31,12 @@ export interface Step {
   /** The button's label. In a step without a button, the reader acts elsewhere on the page or just watches. */
   readonly button?: string;
   /**
-   * Runs when the button is pressed. In a step without a button, it runs while the step waits.
+   * Runs when the button is pressed. In a step without a button, it runs while the step waits. If it fails after a write
+   * may have arrived, the chapter stops, so it need not be safe to repeat.
    * @param ended aborts when the reader leaves the chapter. A wait must end with it.
    * @throws MinichainError
    */
-  act?(ended: AbortSignal): Promise<void>;
+  act?(ended: AbortSignal): Promise<unknown>;
   /** Whether the button must be pressed repeatedly until the step is complete. */
   readonly isRepeated?: boolean;
   /** Reports whether the step is complete. It is polled, and changes nothing. */
@@ -41,6 +50,8 @@ export interface Step {
 /** One run of a chapter. Its steps share state. */
 export interface Play {
   readonly steps: readonly Step[];
+  /** What must be true for `explain`. The chapter has no conclusion if the nodes do not confirm all of it. */
+  facts(): readonly Fact[];
   /** Returns sentences that explain what just happened, with the actual names, numbers and times. */
   explain(): readonly string[];
   /** Returns content that is shown below the explanation. */

@@ -3,11 +3,12 @@ import { signal, type Signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { t } from '../../page/model/format.js';
 import { nodeTips } from '../../page/model/network.js';
-import { reasonOf } from '../../page/model/rest.js';
-import { cutOff, heal, steady } from '../lab/page/calls.js';
+import { steady } from '../lab/page/calls.js';
 import { arrange } from './arrange.js';
-import { mineLike } from './set-up.js';
-import { branchOf, isTie, liveNode, liveNodes, type LiveNode } from './world.js';
+import { mayChoose } from './chapter-runner.js';
+import { Split } from './split.js';
+import { waitUntil } from './watched-step.js';
+import { liveNode, liveNodes, type LiveNode } from './world.js';
 
 const SHARES = [10, 30, 50, 70];
 /** All nodes together find a block in about this time. */
@@ -26,22 +27,12 @@ export class Race {
   readonly eve: LiveNode = liveNode(liveNodes().at(-1)?.nodeId);
   /** Eve's percentage of the hash rate. */
   readonly share: Signal<number>;
-  readonly isEnding = signal(false);
-  readonly error = signal('');
-  readonly #forkHeight = signal(Infinity);
-  #ending: Ending | undefined;
-  #atDecision: Lengths = { honest: 0, cheat: 0 };
-  #final: Lengths = { honest: 0, cheat: 0 };
-  #wasTie = false;
+  readonly split: Split = new Split(this.eve);
+  /** What the reader has decided, and the lengths at that moment. */
+  readonly decision = signal<{ readonly how: Ending; readonly lengths: Lengths } | undefined>(undefined);
 
   constructor(share = 70) {
     this.share = signal(share);
-  }
-
-  /** @throws MinichainError */
-  async cutEveOff(): Promise<void> {
-    await arrange(cutOff(this.eve.nodeId));
-    this.#forkHeight.value = (await branchOf(this.shop)).height;
   }
 
   /** @throws MinichainError */
@@ -49,52 +40,41 @@ export class Race {
     return arrange(steady(SECONDS, { [this.eve.nodeId]: this.share.peek() }));
   }
 
-  /** Stops the race and reconnects Eve. The nodes then choose a branch, and mine what is left in their mempools. */
-  async finish(how: Ending): Promise<void> {
-    this.error.value = '';
-    this.#atDecision = this.lengths;
-    this.isEnding.value = true;
-    try {
-      await mineLike('off');
-      const [honest, cheat] = await Promise.all([branchOf(this.shop), branchOf(this.eve)]);
-      const forkHeight = this.#forkHeight.peek();
-      this.#final = { honest: honest.height - forkHeight, cheat: cheat.height - forkHeight };
-      this.#wasTie = isTie([honest, cheat]);
-      await arrange(heal());
-      await mineLike({ mode: 'entries', seconds: SECONDS });
-      this.#ending = how;
-    } catch (refusal) {
-      this.error.value = reasonOf(refusal);
-      this.isEnding.value = false;
-    }
+  decide(how: Ending): void {
+    this.decision.value = { how, lengths: this.lengths };
   }
 
-  get isFinished(): boolean {
-    return this.#ending !== undefined;
+  /**
+   * Waits for the reader's decision, and then reconnects Eve.
+   * @throws MinichainError
+   */
+  async finish(ended: AbortSignal): Promise<void> {
+    await waitUntil(() => this.decision.peek() !== undefined, ended);
+    await this.split.repair(SECONDS);
   }
 
   /** As the page shows them. They freeze at the reader's decision, because the nodes then switch branches. */
   get lengths(): Lengths {
-    if (this.isEnding.value) return this.#atDecision;
+    if (this.decision.value !== undefined) return this.decision.value.lengths;
     const lengthOf = ({ nodeId }: LiveNode): number =>
-      Math.max(0, (nodeTips.value.find((node) => node.nodeId === nodeId)?.tip?.height ?? 0) - this.#forkHeight.value);
+      Math.max(
+        0,
+        (nodeTips.value.find((node) => node.nodeId === nodeId)?.tip?.height ?? 0) - this.split.forkHeight.value,
+      );
     return { honest: lengthOf(this.shop), cheat: lengthOf(this.eve) };
   }
 
-  /** As the nodes reported them just before Eve was reconnected. */
-  get finalLengths(): Lengths {
-    return this.#final;
-  }
-
   get waitingText(): string {
-    return t(this.isEnding.value ? 'learn.cheating.comparing' : 'learn.cheating.racing');
+    return t(this.decision.value === undefined ? 'learn.cheating.racing' : 'learn.cheating.comparing');
   }
 
   describeEnd(hasEveWon: boolean): string {
-    const loss = this.#ending === 'given-up' ? 'gaveUp' : 'tooSlow';
+    const loss = this.decision.value?.how === 'given-up' ? 'gaveUp' : 'tooSlow';
     const afterLead = hasEveWon ? 'won' : loss;
     const afterTie = hasEveWon ? 'wonTie' : 'lostTie';
-    return t(`learn.cheating.${this.#wasTie ? afterTie : afterLead}`, { percent: this.share.value, ...this.#final });
+    const { wasTie, lengths } = this.split;
+    const values = { percent: this.share.value, honest: lengths.rest, cheat: lengths.alone };
+    return t(`learn.cheating.${wasTie ? afterTie : afterLead}`, values);
   }
 }
 
@@ -104,7 +84,7 @@ interface RaceProps {
 
 export function ShareChoice({ race: { share } }: RaceProps): JSX.Element {
   return (
-    <fieldset>
+    <fieldset disabled={!mayChoose()}>
       <legend>{t('learn.cheating.share')}</legend>
       {SHARES.map((percent) => (
         <label key={percent} class="short">
@@ -134,14 +114,9 @@ export function RaceControls({
   return (
     <>
       <Standings race={race} />
-      {!race.isEnding.value && (
+      {race.decision.value === undefined && (
         <p class="row">
-          <button
-            type="button"
-            class="primary"
-            disabled={cheat <= honest}
-            onClick={() => void race.finish('published')}
-          >
+          <button type="button" class="primary" disabled={cheat <= honest} onClick={() => race.decide('published')}>
             {t('learn.cheating.publish')}
           </button>
           {/* Giving up reconnects Eve, so a longer branch would win all the same. */}
@@ -149,15 +124,10 @@ export function RaceControls({
             type="button"
             class={suggestsGivingUp ? 'primary' : undefined}
             disabled={cheat > honest}
-            onClick={() => void race.finish('given-up')}
+            onClick={() => race.decide('given-up')}
           >
             {t('learn.cheating.giveUp')}
           </button>
-        </p>
-      )}
-      {race.error.value !== '' && (
-        <p class="error" role="alert">
-          {race.error.value}
         </p>
       )}
     </>

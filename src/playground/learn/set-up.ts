@@ -31,10 +31,18 @@ export async function setUp(mining: Mining, signal: AbortSignal): Promise<readon
   if (signal.aborted) return notes;
   expectDown([]);
   await takeLab({ isStrict: true });
-  await mineLike('off');
-  await until(settle, signal, GIVE_UP_MS);
+  await stopMining(signal);
   if (!signal.aborted) await mineLike(mining);
   return notes;
+}
+
+/**
+ * Stops the miners, and waits until all nodes have the same chain.
+ * @throws MinichainError, or an Error if they do not come to agree.
+ */
+export async function stopMining(ended: AbortSignal): Promise<void> {
+  await mineLike('off');
+  await until(settle, ended, GIVE_UP_MS);
 }
 
 /**

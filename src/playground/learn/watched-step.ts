@@ -3,19 +3,10 @@ import { until, type Condition } from './until.js';
 
 /** Returns a step without a button, which lasts while the lesson does `work`. */
 export function watchedStep(
-  shown: Pick<Step, 'text' | 'view' | 'waiting' | 'answersGuess'>,
-  work: (ended: AbortSignal) => Promise<void>,
+  shown: Pick<Step, 'text' | 'facts' | 'view' | 'waiting' | 'answersGuess'>,
+  work: (ended: AbortSignal) => Promise<unknown>,
 ): Step {
-  let isDone = false;
-  return {
-    ...shown,
-    async act(ended) {
-      isDone = false;
-      await work(ended);
-      isDone = true;
-    },
-    hasHappened: () => isDone,
-  };
+  return { ...shown, act: work, hasHappened: () => true };
 }
 
 /**

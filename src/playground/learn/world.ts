@@ -11,6 +11,12 @@ export interface LiveNode {
   readonly url: string;
 }
 
+/** A block's identity. */
+export interface Place {
+  readonly hash: string;
+  readonly height: number;
+}
+
 /** Returns the reachable nodes: the page's own node first, then the others sorted by id. */
 export function liveNodes(): readonly LiveNode[] {
   const own = home.peek()?.nodeId;
@@ -43,16 +49,21 @@ export async function postTo({ url }: LiveNode, data: string): Promise<string> {
   return id;
 }
 
-/** @throws MinichainError */
-export async function mineAt({ url }: LiveNode, blocks = 1): Promise<void> {
-  await send(url, 'POST /mine', { body: { blocks } });
+/**
+ * @returns the last of the new blocks.
+ * @throws MinichainError, or an Error if the node has stopped mining.
+ */
+export async function mineAt({ url }: LiveNode, blocks = 1): Promise<Place> {
+  const last = (await send(url, 'POST /mine', { body: { blocks } })).blocks[blocks - 1];
+  if (last === undefined) throw new Error(t('learn.disagree'));
+  return { hash: last.hash, height: last.index };
 }
 
 /**
  * Returns the block in the node's active chain that contains the entry, or undefined if there is none or the node does
  * not respond.
  */
-export async function blockOf({ url }: LiveNode, id: string): Promise<{ hash: string; height: number } | undefined> {
+export async function blockOf({ url }: LiveNode, id: string): Promise<Place | undefined> {
   const status = await request(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined);
   return status?.block == null ? undefined : { hash: status.block.hash, height: status.block.index };
 }
@@ -61,7 +72,7 @@ export async function blockOf({ url }: LiveNode, id: string): Promise<{ hash: st
  * Returns the block of an entry that has been mined.
  * @throws Error if the node has gone since, or has changed its branch.
  */
-export async function minedBlockOf(node: LiveNode, id: string): Promise<{ hash: string; height: number }> {
+export async function minedBlockOf(node: LiveNode, id: string): Promise<Place> {
   const block = await blockOf(liveNode(node.nodeId), id);
   if (block === undefined) throw new Error(t('learn.disagree'));
   return block;

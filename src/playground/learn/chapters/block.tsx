@@ -4,7 +4,8 @@ import { duration, t } from '../../../page/model/format.js';
 import { blocks } from '../../../page/model/network.js';
 import type { Chapter, Play } from '../chapter.js';
 import { EntryField } from '../entry-field.jsx';
-import { isMinedEverywhere, liveNode, liveNodes, postTo } from '../world.js';
+import { mined } from '../facts.js';
+import { blockOf, isMinedEverywhere, liveNode, liveNodes, postTo, type Place } from '../world.js';
 
 export const block: Chapter = {
   mining: { mode: 'entries', seconds: 6 },
@@ -24,7 +25,7 @@ function play(): Play {
   const [first] = liveNodes();
   const name = first?.nodeId ?? t('learn.block.thisNode');
   let polls = 0;
-  const isWaiting = (): boolean => id.value !== '' && journeyOf(id.value) !== undefined;
+  let place: Place | undefined;
   return {
     steps: [
       {
@@ -34,7 +35,7 @@ function play(): Play {
           answers: [t('learn.block.answer1', { name }), t('learn.block.answer2'), t('learn.block.answer3')],
           right: 1,
         },
-        view: () => <EntryField label={t('learn.block.field')} text={text} isOff={isWaiting()} />,
+        view: () => <EntryField label={t('learn.block.field')} text={text} />,
         button: t('learn.block.post', { name }),
         async act() {
           id.value = await postTo(liveNode(first?.nodeId), text.value);
@@ -42,6 +43,7 @@ function play(): Play {
         },
         async hasHappened() {
           if (!(await isMinedEverywhere(id.value))) return false;
+          place = await blockOf(liveNode(), id.value);
           polls += 1;
           return isFullyReported(id.value) || polls > MAX_POLLS;
         },
@@ -51,7 +53,8 @@ function play(): Play {
         },
       },
     ],
-    explain: () => explain(id.value),
+    facts: () => [mined(id.value, place)],
+    explain: () => explain(id.value, place),
   };
 }
 
@@ -63,14 +66,13 @@ function isFullyReported(id: string): boolean {
   return byNode.size >= liveNodes().length && [...byNode.values()].every(({ block: of }) => of !== undefined);
 }
 
-function explain(id: string): string[] {
+function explain(id: string, place: Place | undefined): string[] {
   const { byNode } = journeyOf(id)!;
   const arrivals = [...byNode].flatMap(([nodeId, { pendingMs }]) =>
     pendingMs === undefined ? [] : [{ nodeId, ms: pendingMs }],
   );
   arrivals.sort((a, b) => a.ms - b.ms);
   const [first, ...others] = arrivals;
-  const place = [...byNode.values()].find(({ block: of }) => of !== undefined)?.block;
   const found = place === undefined ? undefined : blocks.get(place.hash);
   if (first === undefined || found === undefined) return [t('learn.block.everywhere')];
   const foundMs = Math.min(...found.receivedMs.values());

@@ -2,9 +2,10 @@ import type { JSX } from 'preact';
 import { rich, t } from '../../../page/model/format.js';
 import { MoneyLink } from '../chapter-link.jsx';
 import type { Chapter, Play } from '../chapter.js';
+import { mined } from '../facts.js';
 import { overtakeChance } from '../overtake-chance.js';
 import { Race, RaceControls, ShareChoice } from '../race.jsx';
-import { mineLike } from '../set-up.js';
+import { stopMining } from '../set-up.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
 import { blockOf, isMinedEverywhere, liveNode, minedBlockOf, postTo, type LiveNode } from '../world.js';
 
@@ -15,6 +16,7 @@ export const cheating: Chapter = {
 };
 
 interface Payment {
+  readonly id: string;
   readonly text: string;
   readonly height: number;
   readonly counts: boolean;
@@ -28,6 +30,7 @@ function play(): Play {
   let honestId = '';
   let secretId = '';
   let payments: readonly Payment[] = [];
+  const isRobbed = (): boolean => payments[0]?.id === secretId;
 
   return {
     steps: [
@@ -41,7 +44,7 @@ function play(): Play {
         view: () => <ShareChoice race={race} />,
         button: t('learn.cheating.pay'),
         async act() {
-          await race.cutEveOff();
+          await race.split.cut();
           honestId = await postTo(shop, toShop);
           secretId = await postTo(eve, toEve);
           await race.start();
@@ -56,20 +59,22 @@ function play(): Play {
           waiting: () => race.waitingText,
         },
         async (ended) => {
-          await waitUntil(() => race.isFinished && isMinedEverywhere(honestId, secretId), ended);
+          await race.finish(ended);
+          await waitUntil(() => isMinedEverywhere(honestId, secretId), ended);
+          await stopMining(ended);
           payments = await orderPayments(liveNode(), honestId, secretId);
-          await mineLike('off');
         },
       ),
     ],
-    explain: () => {
-      const isRobbed = payments[0]!.text === toEve;
-      return [
-        race.describeEnd(isRobbed),
-        isRobbed ? t('learn.cheating.robbed', { seen: race.finalLengths.honest }) : t('learn.cheating.safe'),
-        howOften(race.share.value),
-      ];
-    },
+    facts: () => [
+      ...race.split.facts(isRobbed() ? 'alone' : 'rest'),
+      ...payments.map(({ id, height }) => mined(id, { height })),
+    ],
+    explain: () => [
+      race.describeEnd(isRobbed()),
+      isRobbed() ? t('learn.cheating.robbed', { seen: race.split.lengths.rest }) : t('learn.cheating.safe'),
+      howOften(race.share.value),
+    ],
     more: () => (
       <>
         <Payments payments={payments} />
@@ -82,12 +87,12 @@ function play(): Play {
 /** Returns both payments in chain order. They spend the same coin, so only the first counts. */
 async function orderPayments(node: LiveNode, honestId: string, secretId: string): Promise<Payment[]> {
   const found = [
-    { text: t('learn.cheating.toShop'), ...(await minedBlockOf(node, honestId)) },
-    { text: t('learn.cheating.toEve'), ...(await minedBlockOf(node, secretId)) },
+    { id: honestId, text: t('learn.cheating.toShop'), ...(await minedBlockOf(node, honestId)) },
+    { id: secretId, text: t('learn.cheating.toEve'), ...(await minedBlockOf(node, secretId)) },
   ];
   return found
     .toSorted((a, b) => a.height - b.height)
-    .map(({ text, height }, i) => ({ text, height, counts: i === 0 }));
+    .map(({ id, text, height }, i) => ({ id, text, height, counts: i === 0 }));
 }
 
 function howOften(percent: number): string {

@@ -1,18 +1,20 @@
 import { duration, t } from '../../../page/model/format.js';
-import { cutOff, heal, steady } from '../../lab/page/calls.js';
+import { steady } from '../../lab/page/calls.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
-import { mineLike } from '../set-up.js';
+import { mined, notMined } from '../facts.js';
+import { stopMining } from '../set-up.js';
+import { Split } from '../split.js';
+import { waitUntil, watchedStep } from '../watched-step.js';
 import {
   blockOf,
-  branchOf,
   heightOf,
   isMinedEverywhere,
-  isTie,
-  type LiveNode,
   liveNodes,
+  minedBlockOf,
   namesOf,
   postTo,
+  type LiveNode,
 } from '../world.js';
 
 /** Number of blocks that each side mines before the link is repaired. */
@@ -32,8 +34,6 @@ interface Side {
   readonly node: LiveNode;
   readonly text: string;
   entryId: string;
-  /** Number of blocks that this side mined during the cut. */
-  length: number;
   /** Height of the entry's block during the cut. */
   before: number;
   /** Height of the entry's block after the repair. */
@@ -41,7 +41,7 @@ interface Side {
 }
 
 function sideOf(node: LiveNode, text: string): Side {
-  return { node, text, entryId: '', length: 0, before: 0, after: 0 };
+  return { node, text, entryId: '', before: 0, after: 0 };
 }
 
 function play(): Play {
@@ -51,18 +51,16 @@ function play(): Play {
   const ours = sideOf(near, t('learn.cut.example1'));
   const theirs = sideOf(far, t('learn.cut.example2'));
   const sides = [ours, theirs];
-  let forkHeight = 0;
+  const split = new Split(far);
   let cutMs = 0;
   let healedMs = 0;
-  let wasTie = false;
   return {
     steps: [
       {
         text: () => t('learn.cut.first', { node: far.nodeId }),
         button: t('learn.cut.cut'),
         async act() {
-          forkHeight = heightOf(near);
-          await arrange(cutOff(far.nodeId));
+          await split.cut();
           cutMs = performance.now();
           for (const side of sides) side.entryId = await postTo(side.node, side.text);
           // Split the hash rate almost evenly, so that both sides find blocks soon.
@@ -71,7 +69,7 @@ function play(): Play {
         async hasHappened() {
           for (const side of sides) {
             const block = await blockOf(side.node, side.entryId);
-            if (block === undefined || heightOf(side.node) < forkHeight + BLOCKS) return false;
+            if (block === undefined || heightOf(side.node) < split.forkHeight.peek() + BLOCKS) return false;
             side.before = block.height;
           }
           return true;
@@ -80,6 +78,7 @@ function play(): Play {
       },
       {
         text: () => t('learn.cut.second'),
+        facts: () => [notMined(ours.entryId, [far]), notMined(theirs.entryId, [near])],
         guess: {
           question: t('learn.cut.question'),
           answers: [t('learn.cut.answer1'), t('learn.cut.answer2'), t('learn.cut.answer3')],
@@ -87,28 +86,20 @@ function play(): Play {
         },
         button: t('learn.cut.repair'),
         async act() {
-          // A block found between counting and healing would be missing from the explanation.
-          await mineLike('off');
-          const branches = await Promise.all([branchOf(near), branchOf(far)]);
-          ours.length = branches[0].height - forkHeight;
-          theirs.length = branches[1].height - forkHeight;
-          wasTie = isTie(branches);
-          await arrange(heal());
+          await split.repair(3);
           healedMs = performance.now();
-          await mineLike({ mode: 'entries', seconds: 3 });
         },
-        async hasHappened() {
-          if (!(await isMinedEverywhere(ours.entryId, theirs.entryId))) return false;
-          const [node] = liveNodes();
-          for (const side of sides) {
-            const block = node && (await blockOf(node, side.entryId));
-            if (block === undefined) return false;
-            side.after = block.height;
-          }
-          return true;
-        },
-        waiting: () => t('learn.cut.comparing'),
+        hasHappened: () => true,
       },
+      watchedStep({ text: () => t('learn.cut.second'), waiting: () => t('learn.cut.comparing') }, async (ended) => {
+        await waitUntil(() => isMinedEverywhere(ours.entryId, theirs.entryId), ended);
+        await stopMining(ended);
+        for (const side of sides) side.after = (await minedBlockOf(near, side.entryId)).height;
+      }),
+    ],
+    facts: () => [
+      ...split.facts(theirs.after === theirs.before ? 'alone' : 'rest'),
+      ...sides.map(({ entryId, after }) => mined(entryId, { height: after })),
     ],
     explain: () => {
       const moved = sides.find(({ before, after }) => after !== before);
@@ -117,11 +108,11 @@ function play(): Play {
         t('learn.cut.found', {
           time: duration(healedMs - cutMs),
           rest: namesOf(nodes.slice(0, -1)),
-          ours: ours.length,
+          ours: split.lengths.rest,
           alone: far.nodeId,
-          theirs: theirs.length,
+          theirs: split.lengths.alone,
         }),
-        t(wasTie ? 'learn.cut.tie' : 'learn.cut.together'),
+        t(split.wasTie ? 'learn.cut.tie' : 'learn.cut.together'),
         moved === undefined
           ? t('learn.cut.bothIn')
           : t('learn.cut.moved', { text: moved.text, before: moved.before, after: moved.after }),

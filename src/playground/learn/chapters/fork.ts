@@ -2,6 +2,7 @@ import { clockTime, duration, t } from '../../../page/model/format.js';
 import type { KnownBlock } from '../../../page/model/block-store.js';
 import { blocks } from '../../../page/model/network.js';
 import type { Chapter, Play } from '../chapter.js';
+import { rivals, tied } from '../facts.js';
 import { mineLike } from '../set-up.js';
 import { slowDown } from '../slow-down.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
@@ -48,6 +49,10 @@ function play(): Play {
         },
       ),
     ],
+    facts() {
+      const [one, other] = pair!;
+      return [rivals(one.hash, other.hash), ...(isUndecided ? [tied(one.hash, other.hash)] : [])];
+    },
     explain: () => {
       const [one, other] = pair!;
       const [oneMs, otherMs] = [one, other].map(firstMs) as [number, number];

@@ -1,12 +1,13 @@
-import { computed, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import { duration, t } from '../../../page/model/format.js';
-import { blocks, home } from '../../../page/model/network.js';
+import { blocks } from '../../../page/model/network.js';
 import { knownStations, NetworkPicture } from '../../../page/panels/network-picture.jsx';
 import { linkStateOf } from '../../lab/page/link-controls.jsx';
 import { MessagesPanel } from '../../messages/page/messages-panel.jsx';
 import type { Chapter, Play } from '../chapter.js';
+import { followed } from '../facts.js';
 import { slowDown } from '../slow-down.js';
-import { agree, heightOf, liveNode, liveNodes, mineAt } from '../world.js';
+import { agree, liveNode, liveNodes, mineAt } from '../world.js';
 
 export const news: Chapter = {
   mining: 'off',
@@ -20,8 +21,7 @@ function play(): Play {
   const from = first?.nodeId ?? '';
   const far = last?.nodeId ?? '';
   const found = signal('');
-  const tip = computed(() => (found.value === '' ? undefined : blocks.get(found.value)));
-  let heightBefore = 0;
+  let height = 0;
   return {
     steps: [
       {
@@ -39,24 +39,22 @@ function play(): Play {
         },
         button: t('learn.news.find', { node: from }),
         async act() {
-          heightBefore = heightOf(liveNode(from));
-          await mineAt(liveNode(from));
+          ({ hash: found.value, height } = await mineAt(liveNode(from)));
         },
-        hasHappened: () => {
-          const at = home.peek()?.tip;
-          if (at === undefined || at.height <= heightBefore) return false;
-          found.value = at.hash;
-          return agree() && blocks.delays(at.hash).size === liveNodes().length;
-        },
+        hasHappened: () => agree() && blocks.delays(found.value).size === liveNodes().length,
         waiting: () => t('learn.news.waiting'),
       },
     ],
+    facts() {
+      const delays = blocks.delays(found.value);
+      return [followed(found.value), () => delays.get(far) === Math.max(...delays.values())];
+    },
     explain: () => {
       const later = [...blocks.delays(found.value)].filter(([nodeId]) => nodeId !== from);
       return [
         t('learn.news.found', {
           miner: from,
-          height: tip.value?.height ?? heightBefore + 1,
+          height,
           arrivals: later.map(([nodeId, ms]) => t('learn.news.arrival', { node: nodeId, time: duration(ms) })),
         }),
         t('learn.news.wasted', { node: far }),

@@ -1,5 +1,4 @@
 import { signal } from '@preact/signals';
-import type { Pace } from '../../../client/answers.js';
 import { t } from '../../../page/model/format.js';
 import { home, homeUrl } from '../../../page/model/network.js';
 import { request } from '../../../page/model/rest.js';
@@ -8,18 +7,14 @@ import { miningSettings } from '../../lab/page/lab.js';
 import { PacePanel, type PaceMark } from '../../../page/panels/pace-panel.jsx';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
-import { mineLike } from '../set-up.js';
+import { fastPeriod, type Period } from '../fast-period.js';
+import { stopMining } from '../set-up.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
-import { agree, heightOf, liveNodes } from '../world.js';
+import { agree, branchOf, heightOf, liveNode, liveNodes } from '../world.js';
 
 /** Retarget interval in blocks. It is small enough for a class to see two adjustments in a minute. */
 const INTERVAL = 8;
 const SPACING = 2;
-/**
- * The chapter considers mining to have become harder once the work per block has grown by this factor. Chance alone
- * changes the work by less.
- */
-const HARDER = 1.4;
 
 export const pace: Chapter = {
   mining: 'off',
@@ -32,10 +27,10 @@ export const pace: Chapter = {
 function play(): Play {
   const nodeCount = liveNodes().length;
   const oldNetwork = home.peek()?.status?.network;
-  let before: Pace | undefined;
-  let after: Pace | undefined;
+  let period: Period | undefined;
   const doubled = signal<PaceMark | undefined>(undefined);
-  const read = (blocks: number): Promise<Pace> => request(homeUrl(), 'GET /chain/pace', { query: { blocks } });
+  const readPeriod = async (): Promise<Period | undefined> =>
+    fastPeriod(await request(homeUrl(), 'GET /chain/pace', { query: {} }), doubled.peek()!.afterHeight);
   const height = (): number => Math.max(0, ...liveNodes().map(heightOf));
   return {
     steps: [
@@ -71,34 +66,32 @@ function play(): Play {
           right: 1,
         },
         button: t('learn.pace.double'),
-        async act() {
-          before = await read(INTERVAL);
-          // The nodes have equal shares.
-          const [mining] = miningSettings.peek().values();
-          await arrange(setMining({ hashRate: 2 * (mining?.hashRate ?? 1), nodes: 'all' }));
-          doubled.value = { afterHeight: height(), label: t('learn.pace.doubled') };
-        },
         hasHappened: () => true,
       },
+      watchedStep({ text: () => t('learn.pace.join'), waiting: () => t('learn.pace.joining') }, async (ended) => {
+        // An adjustment measures from a period's first block on, so that block may be there already.
+        await waitUntil(async () => ((await readHeight()) + 1) % INTERVAL <= 1, ended);
+        // The nodes have equal shares.
+        const [mining] = miningSettings.peek().values();
+        await arrange(setMining({ hashRate: 2 * (mining?.hashRate ?? 1), nodes: 'all' }));
+        doubled.value = { afterHeight: await readHeight(), label: t('learn.pace.doubled') };
+      }),
       watchedStep({ text: () => t('learn.pace.join'), waiting: () => t('learn.pace.waiting') }, async (ended) => {
-        await waitUntil(async () => {
-          after = await read(INTERVAL);
-          return triesOf(after) > HARDER * triesOf(before!);
-        }, ended);
+        await waitUntil(async () => (await readPeriod()) !== undefined, ended);
         // Further blocks would push the mark out of the chart while the reader studies it.
-        await mineLike('off');
+        await stopMining(ended);
       }),
     ],
+    facts: () => [async () => (period = await readPeriod()) !== undefined],
     explain: () => [
       t('learn.pace.faster', { seconds: SPACING }),
-      t('learn.pace.harder', { blocks: INTERVAL, before: triesOf(before!), after: triesOf(after!) }),
+      t('learn.pace.harder', { blocks: INTERVAL, ...period }),
       t('learn.pace.nobody'),
     ],
     subject: () => <PacePanel mark={doubled.value} />,
   };
 }
 
-/** Returns the expected number of hashes for the newest block. */
-function triesOf({ blocks }: Pace): number {
-  return Math.round(blocks.at(-1)?.hashes ?? 0);
+async function readHeight(): Promise<number> {
+  return (await branchOf(liveNode())).height;
 }

@@ -7,6 +7,7 @@ import { publish, sendBlock } from '../../cheats/page/send-block.jsx';
 import { outcomeText } from '../../cheats/rules.js';
 import type { Chapter, Play } from '../chapter.js';
 import { showPicture } from '../chapter-runner.js';
+import { followed, mined } from '../facts.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
 import { agree, blockOf, heightOf, liveNode, mineAt, postTo } from '../world.js';
 
@@ -37,25 +38,28 @@ function play(): Play {
   const place = (): string => `${height}/${id}`;
 
   /** Returns the reader's branch, which they may have edited again, after making it valid. */
-  const validBranch = async (): Promise<Branch> => {
+  const validBranch = async (ended: AbortSignal): Promise<Branch> => {
     const branch = branchAt(place());
+    ended.addEventListener('abort', () => branch?.stop());
     await branch?.repair();
     if (branch === undefined || !isRewritten(branch)) throw new Error(t('learn.past.waiting'));
     return branch;
   };
-  const growLead = async (): Promise<void> => {
-    if (lead === MAX_LEAD || Date.now() - lastBlockMs < BLOCK_MS) return;
-    await mineAt(first);
-    lead += 1;
-    lastBlockMs = Date.now();
+  const mineUntil = async (goal: (branch: Branch) => boolean, ended: AbortSignal): Promise<void> => {
+    const isBlockDue = (): boolean => lead < MAX_LEAD && Date.now() - lastBlockMs >= BLOCK_MS;
+    for (;;) {
+      await waitUntil(() => {
+        const branch = branchAt(place());
+        return branch !== undefined && (isBlockDue() || goal(branch));
+      }, ended);
+      if (!isBlockDue()) return;
+      await mineAt(first);
+      lead += 1;
+      lastBlockMs = Date.now();
+    }
   };
-  const mineUntil = (goal: (branch: Branch) => boolean, ended: AbortSignal): Promise<void> =>
-    waitUntil(async () => {
-      const branch = branchAt(place());
-      if (branch === undefined) return false;
-      await growLead();
-      return goal(branch);
-    }, ended);
+  /** The hash of the block with the reader's text, once it is published. */
+  let rewritten = '';
   let summary: readonly string[] = [];
 
   return {
@@ -108,22 +112,24 @@ function play(): Play {
         },
         button: t('learn.past.send'),
         // Sending also lifts any ban that the reader has earned by sending the block before it was mined.
-        async act() {
-          sent = await sendBlock(await validBranch());
+        async act(ended) {
+          sent = await sendBlock(await validBranch(ended));
         },
         hasHappened: () => true,
       },
       {
         text: () => `${outcomesOf(sent)} ${t('learn.past.stayed')}`,
+        facts: () => [mined(id, { height })],
         guess: {
           question: t('learn.past.overtake'),
           answers: [t('learn.past.overtakeYes'), t('learn.past.overtakeNo')],
           right: 0,
         },
         button: t('learn.past.publish'),
-        async act() {
-          const branch = await validBranch();
+        async act(ended) {
+          const branch = await validBranch(ended);
           if (!(await publish(branch))) throw new Error(branch.obstacle.value ?? t('past.notAdopted'));
+          rewritten = branch.edited.hash;
           summary = [
             t('learn.past.broken', { text: excerpt(branch.text.value, 60), height, broken: branch.past.blocks.length }),
             outcomesOf(sent),
@@ -136,6 +142,7 @@ function play(): Play {
       {
         // This also empties the mempool for the next chapter.
         text: () => t('learn.past.won'),
+        facts: () => [followed(rewritten)],
         button: t('learn.past.next'),
         act: () => mineAt(first),
         async hasHappened() {
@@ -145,6 +152,7 @@ function play(): Play {
         waiting: () => t('learn.past.onTheirWay'),
       },
     ],
+    facts: () => [followed(rewritten), mined(id, { height: laterHeight })],
     explain: () => [...summary, t('past.minedAgain', { text: example, height: laterHeight })],
     place: () => (isEditing.value ? { name: 'past', id: place() } : undefined),
   };

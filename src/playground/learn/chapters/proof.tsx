@@ -7,6 +7,7 @@ import { request, send } from '../../../page/model/rest.js';
 import { whyOf } from '../../../page/proof/conclusion.js';
 import type { Chapter, Play } from '../chapter.js';
 import { EntryField } from '../entry-field.jsx';
+import { mined } from '../facts.js';
 import { withLastChanged } from '../last-character.js';
 import { checkWithText, ProofPicture, type CheckedProof } from '../proof-picture.jsx';
 import { isMinedEverywhere } from '../world.js';
@@ -29,7 +30,7 @@ function play(): Play {
     steps: [
       {
         text: () => t('learn.proof.write'),
-        view: () => <EntryField label={t('learn.proof.field')} text={text} isOff={id.value !== ''} />,
+        view: () => <EntryField label={t('learn.proof.field')} text={text} />,
         button: t('learn.proof.sign'),
         async act() {
           const [{ signOnce }, { genesis }] = await Promise.all([import('../sign-here.js'), loadNetwork()]);
@@ -70,6 +71,7 @@ function play(): Play {
         hasHappened: () => refused !== undefined,
       },
     ],
+    facts: () => [mined(id.value, { height: checked.value!.original.block_height })],
     explain: () => {
       const { block_height: height, headers, merkle } = checked.value!.original;
       return [

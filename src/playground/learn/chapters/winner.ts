@@ -1,11 +1,21 @@
 import { t } from '../../../page/model/format.js';
-import { blocks } from '../../../page/model/network.js';
+import { request } from '../../../page/model/rest.js';
 import { cutOff, heal } from '../../lab/page/calls.js';
 import { arrange } from '../arrange.js';
 import type { Chapter, Play } from '../chapter.js';
-import { mineLike } from '../set-up.js';
+import { mined, rivals, tied } from '../facts.js';
+import { mineLike, stopMining } from '../set-up.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
-import { isMinedEverywhere, liveNode, liveNodes, mineAt, minedBlockOf, postTo, type LiveNode } from '../world.js';
+import {
+  isMinedEverywhere,
+  liveNode,
+  liveNodes,
+  mineAt,
+  minedBlockOf,
+  postTo,
+  type LiveNode,
+  type Place,
+} from '../world.js';
 
 export const winner: Chapter = {
   mining: 'off',
@@ -13,26 +23,28 @@ export const winner: Chapter = {
   play,
 };
 
-interface Rival {
+/** One of the two blocks, and its entry. */
+interface Rival extends Place {
   readonly nodeId: string;
   readonly text: string;
   readonly id: string;
-  readonly hash: string;
+}
+
+async function rivalAt(node: LiveNode): Promise<Rival> {
+  const { nodeId } = node;
+  const text = t('learn.winner.example', { node: nodeId });
+  const id = await postTo(node, text);
+  return { nodeId, text, id, ...(await mineAt(node)) };
 }
 
 function play(): Play {
   const [first, ...others] = liveNodes();
   const last = others.at(-1);
   const [one, other] = [first?.nodeId ?? '', last?.nodeId ?? ''];
-  let rivals: readonly Rival[] = [];
-  let now: readonly { readonly rival: Rival; readonly height: number; readonly hash: string }[] = [];
-  const rivalAt = async (node: LiveNode): Promise<Rival> => {
-    const { nodeId } = node;
-    const text = t('learn.winner.example', { node: nodeId });
-    const id = await postTo(node, text);
-    await mineAt(node);
-    return { nodeId, text, id, ...(await minedBlockOf(node, id)) };
-  };
+  let pair: readonly [Rival, Rival];
+  /** Where each entry is in the end. */
+  let now: readonly (Place & { readonly rival: Rival })[] = [];
+  let nextMiner = '';
   return {
     steps: [
       {
@@ -41,13 +53,14 @@ function play(): Play {
         async act() {
           const [near, far] = [liveNode(one), liveNode(other)];
           await arrange(cutOff(other));
-          rivals = [await rivalAt(near), await rivalAt(far)];
+          pair = [await rivalAt(near), await rivalAt(far)];
           await arrange(heal());
         },
-        hasHappened: () => rivals.every(({ hash }) => (blocks.get(hash)?.receivedMs.size ?? 0) > 0),
+        hasHappened: () => true,
       },
       {
         text: () => t('learn.winner.stays'),
+        facts: () => [rivals(pair[0].hash, pair[1].hash), tied(pair[0].hash, pair[1].hash)],
         guess: {
           question: t('learn.winner.question'),
           answers: [
@@ -62,23 +75,22 @@ function play(): Play {
         hasHappened: () => true,
       },
       watchedStep({ text: () => t('learn.winner.stays'), waiting: () => t('learn.winner.waiting') }, async (ended) => {
-        await waitUntil(() => isMinedEverywhere(...rivals.map(({ id }) => id)), ended);
-        now = await Promise.all(
-          rivals.map(async (rival) => ({ rival, ...(await minedBlockOf(liveNode(), rival.id)) })),
-        );
-        await mineLike('off');
+        await waitUntil(() => isMinedEverywhere(...pair.map(({ id }) => id)), ended);
+        await stopMining(ended);
+        const node = liveNode();
+        now = await Promise.all(pair.map(async (rival) => ({ rival, ...(await minedBlockOf(node, rival.id)) })));
+        nextMiner = (await request(node.url, 'GET /blocks/:id', { params: { id: String(pair[0].height + 1) } })).miner;
       }),
     ],
+    facts: () => now.map(({ rival, hash }) => mined(rival.id, { hash })),
     explain: () => {
       const stayed = now.find(({ rival, hash }) => rival.hash === hash);
       const lost = now.find(({ rival, hash }) => rival.hash !== hash);
       if (stayed === undefined || lost === undefined) {
         return [t('learn.winner.replaced'), t('learn.exception')];
       }
-      const { rival } = stayed;
-      const next = blocks.all().filter(({ parent }) => parent === rival.hash);
       return [
-        t('learn.winner.won', { miners: next.map(({ miner }) => miner), node: rival.nodeId }),
+        t('learn.winner.won', { miner: nextMiner, node: stayed.rival.nodeId }),
         t('learn.winner.lost', { node: lost.rival.nodeId, text: lost.rival.text, height: lost.height }),
         t('learn.exception'),
         t('learn.winner.rule'),

@@ -89,6 +89,7 @@ function play(): Play {
         hasHappened: () => shown.value?.showsHash === true,
       },
     ],
+    facts: () => [],
     explain: () => {
       const { found, tried, tookMs = 0 } = machine.value;
       return [

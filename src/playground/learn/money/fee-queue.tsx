@@ -24,7 +24,7 @@ export interface Priced extends Offer {
 }
 
 export interface Queue {
-  readonly blocks: readonly { readonly height: number; readonly payments: readonly Priced[] }[];
+  readonly blocks: readonly { readonly height: number; readonly miner: string; readonly payments: readonly Priced[] }[];
   /** The payments in the mempool, in the order in which the node's miner takes them. */
   readonly waiting: readonly Priced[];
 }
@@ -40,10 +40,10 @@ export async function readQueue(node: LiveNode, afterHeight = Infinity): Promise
   ]);
   const length = Math.max(0, Math.min(tip - afterHeight, MAX_BLOCKS));
   const blocks = Array.from({ length }, async (_, i) => {
-    const { index, transactions } = await request(node.url, 'GET /blocks/:id', {
+    const { index, miner, transactions } = await request(node.url, 'GET /blocks/:id', {
       params: { id: String(afterHeight + 1 + i) },
     });
-    return { height: index, payments: pricedOf(transactions) };
+    return { height: index, miner, payments: pricedOf(transactions) };
   });
   return { blocks: await Promise.all(blocks), waiting: pricedOf(entries) };
 }
@@ -58,7 +58,7 @@ function pricedOf(transactions: readonly TransactionView[]): Priced[] {
   }));
 }
 
-export interface FeeQueueProps {
+interface FeeQueueProps {
   readonly node: LiveNode;
   readonly queue: Queue;
   /** The payments that the miner takes into one block. */

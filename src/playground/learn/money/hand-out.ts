@@ -55,7 +55,7 @@ export async function postValid({ url }: LiveNode, payment: Postable): Promise<v
   });
 }
 
-/** The reader can press the step's button again. */
+/** The client would otherwise keep trying for half a minute, during which no other chapter can begin. */
 function giveUp(error: Error): never {
   throw error;
 }

@@ -1,8 +1,10 @@
 import { signal, type Signal } from '@preact/signals';
 import type { TransactionStatus } from '../../../client/answers.js';
 import { rereader } from '../../../page/model/rereader.js';
+import type { Fact } from '../chapter.js';
+import { mined, notMined } from '../facts.js';
 import { Race } from '../race.jsx';
-import { mineLike } from '../set-up.js';
+import { stopMining } from '../set-up.js';
 import { waitUntil } from '../watched-step.js';
 import { isMinedEverywhere } from '../world.js';
 import type { Terms } from './chance-chart.jsx';
@@ -60,7 +62,7 @@ export class Purchase {
 
   /** Eve's node must not hear of this payment, or it would refuse the rival too. */
   async payShop(): Promise<void> {
-    await this.race.cutEveOff();
+    await this.race.split.cut();
     await postValid(this.race.shop, this.payments.toShop);
     await this.refresh();
   }
@@ -73,10 +75,7 @@ export class Purchase {
   async startRace(): Promise<void> {
     // This fixes the terms, so it must precede the request that contains them.
     this.hasStarted.value = true;
-    await this.race.start().catch((error: unknown) => {
-      this.hasStarted.value = false;
-      throw error;
-    });
+    await this.race.start();
   }
 
   async isHandedOver(): Promise<boolean> {
@@ -89,14 +88,21 @@ export class Purchase {
 
   /** Waits for the race's outcome, and then stops the miners. */
   async conclude(ended: AbortSignal): Promise<void> {
+    await this.race.finish(ended);
     await waitUntil(() => this.#isDecided(), ended);
-    await mineLike('off');
+    await stopMining(ended);
     this.shopCents.after = await this.#balanceOfShop();
+  }
+
+  /** The winner's branch has its payment, and the other payment is in no chain. */
+  facts(): Fact[] {
+    const { toShop, toEve } = this.payments;
+    const [winner, loser] = this.hasEveWon ? [toEve, toShop] : [toShop, toEve];
+    return [...this.race.split.facts(this.hasEveWon ? 'alone' : 'rest'), mined(winner.id), notMined(loser.id)];
   }
 
   /** Reports whether all nodes have mined one payment and the other is dropped. */
   async #isDecided(): Promise<boolean> {
-    if (!this.race.isFinished) return false;
     await this.refresh();
     const { toShop, toEve } = this.statuses.peek();
     this.hasEveWon = toShop?.status === 'dropped';

@@ -10,6 +10,7 @@ import { practiceWallet, type Wallet } from '../../../consensus/coins/wallet.js'
 import { publicKeyOf, signerOf } from '../../../consensus/ed25519.js';
 import { loadNetwork } from '../../../page/model/network-params.js';
 import { MinichainError, request, send } from '../../../page/model/rest.js';
+import type { Fact } from '../chapter.js';
 import { branchOf, heightOf, liveNodes, type LiveNode } from '../world.js';
 
 /** The name of a practice wallet, a node's id, or a wallet with its own key. */
@@ -57,6 +58,11 @@ export async function rulesAt({ url }: LiveNode): Promise<CoinRules> {
 /** @throws MinichainError */
 export function balanceAt({ url }: LiveNode, wallet: Owner, cursor?: string): Promise<WalletView> {
   return request(url, 'GET /wallets/:key', { params: { key: keyOf(wallet) }, query: { cursor } });
+}
+
+/** The node finds this balance for the wallet. */
+export function owns(node: LiveNode, wallet: Owner, cents: number): Fact {
+  return async () => (await balanceAt(node, wallet)).spendableCents === cents;
 }
 
 /**

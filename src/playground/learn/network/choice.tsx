@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import { chapterState } from '../chapter-runner.js';
+import { mayChoose } from '../chapter-runner.js';
 
 interface ChoiceProps<T> {
   readonly legend: string;
@@ -13,7 +13,7 @@ interface ChoiceProps<T> {
 export function Choice<T extends string>(props: ChoiceProps<T>): JSX.Element {
   const { legend, options, chosen, labelOf, onChoose } = props;
   return (
-    <fieldset disabled={chapterState.value?.phase !== 'ready'}>
+    <fieldset disabled={!mayChoose()}>
       <legend>{legend}</legend>
       {options.map((option) => (
         <label key={option}>

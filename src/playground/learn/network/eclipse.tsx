@@ -4,7 +4,8 @@ import { t } from '../../../page/model/format.js';
 import { labUrl, runningNodes } from '../../lab/page/lab.js';
 import { setSelection } from '../../lab/page/selection.js';
 import { arrange } from '../arrange.js';
-import type { Step } from '../chapter.js';
+import type { Fact, Step } from '../chapter.js';
+import { endsAt, followed, notFollowed } from '../facts.js';
 import { branchOf, mineAt } from '../world.js';
 import { Acting } from './acting.jsx';
 import { answerOf } from './answer-of.js';
@@ -15,6 +16,8 @@ import { drawnView, nextView, viewWhen } from './view.js';
 /** Cuts stand in for the attacker: the victim keeps its peers, but they hear nothing that they could pass on. */
 export class Eclipse {
   #victim = '';
+  /** The others have a block that the victim lacks. */
+  facts: readonly Fact[] = [];
   /** What the nodes have reported, once the block has spread. */
   readonly scene = signal<Scene | undefined>(undefined);
 
@@ -54,16 +57,16 @@ export class Eclipse {
     await arrange([{ node: labUrl(), route: 'POST /lab/partition', body: { groups: [inside, rest] } }]);
     // The attackers may have been all that held the rest together.
     await viewWhen(({ links }) => !links.some(crosses) && countParts(rest, links) === 1, ended);
-    await mineAt(others[0]!);
-    const { tip, height } = await branchOf(others[0]!);
+    const { hash, height } = await mineAt(others[0]!);
     await answerOf(async () => {
       const branches = await Promise.all(others.map(branchOf));
-      return branches.every((branch) => branch.tip === tip) ? branches : undefined;
+      return branches.every((branch) => branch.tip === hash) ? branches : undefined;
     }, ended);
 
     const { links } = await nextView(ended);
     const { height: own } = await branchOf(target);
     const cuts = before.links.filter(crosses);
+    this.facts = [followed(hash, others), notFollowed(hash, [target]), endsAt(target, own)];
     this.scene.value = { victim, attackers: inside.slice(1), rest, links, cuts, own, height };
   }
 }

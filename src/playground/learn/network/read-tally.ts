@@ -1,14 +1,10 @@
 import { request } from '../../../page/model/rest.js';
-import type { ForkBlock } from '../../../page/model/wire.js';
 import type { LiveNode } from '../world.js';
 import type { Rest } from './rests.js';
 import { tallyOf, type FoundBlock, type Tally } from './stale-share.js';
 
-/** `GET /forks` lists every block of a range that is this short. */
-const PAGE = 5;
-
 /**
- * Asks all nodes for their blocks at these heights. The page's own blocks would not do, because it draws them late,
+ * Asks each node once for its blocks at these heights. The page's own blocks would not do, because it draws them late,
  * and not at all in a hidden tab.
  * @param to by default the greatest height.
  * @throws MinichainError
@@ -19,12 +15,11 @@ export async function readTally(
   to?: number,
   rests?: readonly Rest[],
 ): Promise<Tally> {
+  const query = { from, to, runs: false };
   const answers = await Promise.all(
-    nodes.map(async (node) => ({ node, ...(await request(node.url, 'GET /forks', { query: { from, to } })) })),
+    nodes.map(async (node) => ({ node, ...(await request(node.url, 'GET /forks', { query })) })),
   );
   const best = answers.reduce((one, other) => (other.tip.height > one.tip.height ? other : one));
-  const folded = await Promise.all(best.runs.map((run) => blocksOfRun(best.node, run)));
-  best.blocks.push(...folded.flat());
 
   const found = new Map<string, FoundBlock>();
   for (const { node, blocks } of answers) {
@@ -35,13 +30,4 @@ export async function readTally(
   }
   const chain = best.blocks.flatMap(({ hash, status }) => (status === 'active' ? hash : []));
   return tallyOf([...found.values()], new Set(chain), rests);
-}
-
-async function blocksOfRun({ url }: LiveNode, run: { from: number; to: number }): Promise<ForkBlock[]> {
-  const blocks: ForkBlock[] = [];
-  for (let from = run.from; from <= run.to; from += PAGE) {
-    const query = { from, to: Math.min(run.to, from + PAGE - 1) };
-    blocks.push(...(await request(url, 'GET /forks', { query })).blocks);
-  }
-  return blocks;
 }

@@ -1,11 +1,12 @@
-import type { ReadonlySignal, Signal } from '@preact/signals';
+import { useSignalEffect, type ReadonlySignal, type Signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import type { JSX } from 'preact';
 import { t } from '../../../page/model/format.js';
 import { Fact } from '../../../page/ui/fact.jsx';
+import { labNodes } from '../../lab/page/lab.js';
 import { until } from '../until.js';
 import { WithBadges } from '../with-badges.jsx';
-import { nextScore, outcomeOf, type Score } from './score.js';
+import { afterKills, nextScore, outcomeOf, type Score } from './score.js';
 import { readView } from './view.js';
 import './scoreboard.css';
 
@@ -29,6 +30,12 @@ export function Scoreboard({ score, isKilling }: Props): JSX.Element {
     void until(keepScore, shown.signal, Infinity);
     return () => shown.abort();
   }, [score, isKilling]);
+  // The map shows a kill at once, and the next view can be seconds away.
+  useSignalEffect(() => {
+    const halted = labNodes.value.flatMap(({ nodeId, state }) => (state === 'running' ? [] : nodeId));
+    const hasChanged = halted.some((nodeId) => score.peek().nodeIds.includes(nodeId));
+    if (!isKilling.value && hasChanged) score.value = afterKills(score.peek(), halted);
+  });
   const { kills, parts, newLinks, latestLinks, split } = score.value;
   const outcome = outcomeOf(score.value);
   return (

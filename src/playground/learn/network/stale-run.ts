@@ -2,9 +2,13 @@
 import { signal } from '@preact/signals';
 import { pause } from '../../../client/http/retry.js';
 import { t } from '../../../page/model/format.js';
-import { labNodes } from '../../lab/page/lab.js';
+import { blocks } from '../../../page/model/network.js';
+import { labNodes, runningNodes } from '../../lab/page/lab.js';
 import { hideReplay } from '../../map/page/use-replay.js';
+import type { Fact } from '../chapter.js';
+import { followed } from '../facts.js';
 import { mineLike } from '../set-up.js';
+import { waitUntil } from '../watched-step.js';
 import { branchOf, isTie, mineAt } from '../world.js';
 import { answerOf } from './answer-of.js';
 import { readTally } from './read-tally.js';
@@ -21,13 +25,12 @@ const SECONDS_PER_BLOCK = 1;
 const MAX_RUN_MS = 60_000;
 const COUNT_EVERY_MS = 1_000;
 
-const NO_BLOCKS = tallyOf([], new Set());
-
 export class StaleRun {
   /** The mean time that the test block needed to reach a node. */
   travelMs = 0;
-  readonly #tally = signal(NO_BLOCKS);
-  readonly #isMining = signal(false);
+  /** The blocks of the race so far, and undefined once the mining has stopped. */
+  readonly progress = signal<number | undefined>(0);
+  readonly #tally = signal(tallyOf([], new Set()));
 
   constructor(readonly delay: Delay) {}
 
@@ -51,36 +54,48 @@ export class StaleRun {
    * @throws MinichainError, or an Error if the nodes do not mine or do not agree.
    */
   async race(ended: AbortSignal): Promise<void> {
-    this.#tally.value = NO_BLOCKS;
-    this.#isMining.value = true;
     const from = (await agreedHeight(ended)) + 1;
     const rests = watchRests(ended);
-    try {
-      await mineLike({ mode: 'always', seconds: SECONDS_PER_BLOCK });
-      await this.#countUntilEnough(from, rests, ended);
-    } finally {
-      this.#isMining.value = false;
-      // Once the reader has left, the next chapter or the end of the lesson decides how the nodes mine.
-      if (!ended.aborted) await mineLike('off');
-    }
+    await mineLike({ mode: 'always', seconds: SECONDS_PER_BLOCK });
+    const over = new AbortController();
+    void this.#count(from, rests, over.signal);
+    await this.#untilLimit(from, rests, ended).finally(() => over.abort());
+    await mineLike('off');
+    this.progress.value = undefined;
     // A block that then decides a tie is not part of the run.
     const branches = await Promise.all(labNodes.peek().map(branchOf));
     const to = Math.max(...branches.map(({ height }) => height));
     await agreedHeight(ended);
     this.#tally.value = await readTally(labNodes.peek(), from, to, rests);
-  }
-
-  async #countUntilEnough(from: number, rests: readonly Rest[], ended: AbortSignal): Promise<void> {
-    const beganMs = Date.now();
-    while (this.tally.found < RUN_BLOCKS && miningMs(beganMs, Date.now(), rests) < MAX_RUN_MS) {
-      await pause(COUNT_EVERY_MS, ended);
-      this.#tally.value = await readTally(labNodes.peek(), from, undefined, rests);
-    }
     if (this.tally.intervalMs === undefined) throw new Error(t('learn.late'));
   }
 
-  get isMining(): boolean {
-    return this.#isMining.value;
+  /** Needs no request, so a count that is slow cannot prolong the race. */
+  #untilLimit(from: number, rests: readonly Rest[], ended: AbortSignal): Promise<void> {
+    const beganMs = Date.now();
+    const isOver = (): boolean => {
+      // Only the count goes on in a hidden tab.
+      const heard = blocks.all().filter(({ height }) => height >= from).length;
+      const found = Math.max(heard, this.tally.found);
+      this.progress.value = found;
+      const lacksNode = runningNodes().length < labNodes.peek().length;
+      return lacksNode || found >= RUN_BLOCKS || miningMs(beganMs, Date.now(), rests) >= MAX_RUN_MS;
+    };
+    return waitUntil(isOver, ended);
+  }
+
+  /** Keeps the picture up to date. The final count reports any failure. */
+  async #count(from: number, rests: readonly Rest[], over: AbortSignal): Promise<void> {
+    while (!over.aborted) {
+      await pause(COUNT_EVERY_MS, undefined);
+      const tally = await readTally(labNodes.peek(), from, undefined, rests).catch(() => this.tally);
+      if (!over.aborted) this.#tally.value = tally;
+    }
+  }
+
+  /** The nodes agree on the chain whose stale blocks were counted. */
+  facts(): Fact[] {
+    return [followed(this.tally.heights.at(-1)?.[0]?.hash ?? '', labNodes.peek())];
   }
 
   get tally(): Tally {

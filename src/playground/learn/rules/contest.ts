@@ -6,6 +6,8 @@ import { blocks } from '../../../page/model/network.js';
 import { request, send } from '../../../page/model/rest.js';
 import { setLimit } from '../../lab/page/calls.js';
 import { arrange } from '../arrange.js';
+import type { Fact } from '../chapter.js';
+import { followed, notFollowed } from '../facts.js';
 import { until } from '../until.js';
 import { branchOf, heightOf, liveNode, liveNodes, mineAt, namesOf, type LiveNode } from '../world.js';
 import { ROUND, sideAt, type Side } from './turns.js';
@@ -59,6 +61,12 @@ export class Contest {
     return this.largeBlocks.filter((hash) => !kept.has(hash)).length;
   }
 
+  /** The side with the limit refuses the newest large block, and its miner has kept it or given it up. */
+  facts(isSplit: boolean): Fact[] {
+    const newest = this.largeBlocks.at(-1) ?? '';
+    return [notFollowed(newest, this.nodes.small), (isSplit ? followed : notFollowed)(newest, this.nodes.large)];
+  }
+
   /** @throws MinichainError */
   async limit(nodes: readonly LiveNode[], breakAway = false): Promise<void> {
     await arrange(setLimit({ max: MAX, breakAway, nodes: namesOf(nodes) }));
@@ -99,7 +107,6 @@ export class Contest {
       const data = t('rules.entry', { n: heightOf(miner) * LARGE_BLOCK.length + place });
       await send(miner.url, 'POST /blocks', { body: { data } });
     }
-    ended.throwIfAborted();
     await mineAt(miner);
     const mined = await branchOf(miner);
     if (side === 'large') this.largeBlocks.push(mined.tip);

@@ -1,16 +1,16 @@
 import { signal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
-import type { JSX } from 'preact';
 import { paymentBytes } from '../../../../common/chain-words/payment-size.js';
 import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import { rereader } from '../../../../page/model/rereader.js';
-import { setMining, type LabCall } from '../../../lab/page/calls.js';
-import { perform } from '../../../lab/page/send-calls.js';
+import { setMining } from '../../../lab/page/calls.js';
+import { arrange } from '../../arrange.js';
 import type { Chapter, Play } from '../../chapter.js';
+import { mayChoose } from '../../chapter-runner.js';
+import { mined } from '../../facts.js';
 import { Slider } from '../../slider.jsx';
 import { blockOf, branchOf, liveNode } from '../../world.js';
-import { FeeQueue, readQueue, type FeeQueueProps, type Priced, type Queue } from '../fee-queue.jsx';
+import { FeeQueue, readQueue, type Priced, type Queue } from '../fee-queue.jsx';
 import { countAhead, lowestFeeCents } from '../fee-rate.js';
 import { handOut, postValid, signSpend, type HeldShare, type Share } from '../hand-out.js';
 import { keyOf, mineTo, type Postable } from '../purse.js';
@@ -53,12 +53,10 @@ function play(): Play {
   const feeCents = signal(10);
   /** The output that the reader's payment spends. */
   const purse = signal<readonly HeldShare[]>([]);
-  const isFeeFixed = signal(false);
   const signed = signal<Postable | undefined>(undefined);
   /** The height of the tip when the others paid. */
   let queuedAt: number | undefined;
   const outcome = { sentAt: 0, minedAt: 0, enoughCents: 0 };
-  let hasLeft = false;
 
   const refresh = rereader(async () => {
     queue.value = await readQueue(node, queuedAt).catch(() => queue.peek());
@@ -91,9 +89,7 @@ function play(): Play {
 
   const letOthersPay = async (): Promise<void> => {
     const { held } = await handOut(node, [...OTHERS.flatMap(inputsOf), PURSE]);
-    // Mining the funds takes a while, and nothing would lift a limit that is set after the reader has left.
-    if (hasLeft) return;
-    await perform(limitPayments(ROOM));
+    await arrange(setMining({ maxPayments: ROOM, nodes: 'all' }));
     queuedAt = (await branchOf(node)).height;
     for (const { from, to, amountCents, inputs } of OTHERS) {
       await postValid(node, await signSpend(node, from, held.splice(0, inputs), { name: to, amountCents }));
@@ -103,19 +99,11 @@ function play(): Play {
   };
 
   const pay = async (): Promise<void> => {
-    // A second signature with another fee would conflict with the first, which a node may have received.
-    isFeeFixed.value = true;
-    signed.value ??= await signSpend(node, PURSE.name, purse.peek(), ...outputs());
+    signed.value = await signSpend(node, PURSE.name, purse.peek(), ...outputs());
     outcome.enoughCents = lowestFeeCents(others(), draft().bytes, ROOM);
     outcome.sentAt = (await branchOf(node)).height;
     await postValid(node, signed.value);
     await refresh();
-  };
-
-  // The page's lease alone would carry the limit into the next chapter.
-  const leave = (): void => {
-    hasLeft = true;
-    void perform(limitPayments(0)).catch(() => undefined);
   };
 
   return {
@@ -148,7 +136,7 @@ function play(): Play {
               fee: amountText(feeCents.value),
               place: countAhead(others(), draft()) + 1,
             })}
-            disabled={isFeeFixed.value}
+            disabled={!mayChoose()}
             onInput={(cents) => (feeCents.value = cents)}
           />
         ),
@@ -169,9 +157,13 @@ function play(): Play {
         },
       },
     ],
+    facts: () => [
+      mined(draft().id, { height: outcome.minedAt }, [node]),
+      () => queue.value.blocks.every(({ miner, payments }) => miner === node.nodeId && payments.length <= ROOM),
+    ],
     explain: () => {
-      const mined = queue.value.blocks.flatMap(({ payments }) => payments);
-      const earnedCents = mined.reduce((sum, payment) => sum + payment.feeCents, 0);
+      const paid = queue.value.blocks.flatMap(({ payments }) => payments);
+      const earnedCents = paid.reduce((sum, payment) => sum + payment.feeCents, 0);
       return [
         t('money.fees.took', {
           fee: amountText(feeCents.value),
@@ -187,27 +179,17 @@ function play(): Play {
       const own = draft();
       const isDraft = purse.value.length > 0 && outcome.minedAt === 0 && !isListed();
       return (
-        <LimitedQueue
+        <FeeQueue
           node={node}
           queue={{ blocks, waiting: isDraft ? waiting.toSpliced(countAhead(waiting, own), 0, own) : waiting }}
           room={ROOM}
           own={own.id}
           isDraft={isDraft}
           refresh={refresh}
-          onLeave={leave}
         />
       );
     },
   };
-}
-
-function LimitedQueue({ onLeave, ...props }: FeeQueueProps & { readonly onLeave: () => void }): JSX.Element {
-  useEffect(() => onLeave, []);
-  return <FeeQueue {...props} />;
-}
-
-function limitPayments(maxPayments: number): LabCall[] {
-  return setMining({ maxPayments, nodes: 'all' });
 }
 
 function inputsOf({ from, amountCents, feeCents, inputs }: Plan): Share[] {

@@ -1,4 +1,4 @@
-import { effect, signal } from '@preact/signals';
+import { signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import type { WalletView } from '../../../../client/answers.js';
 import type { Hash } from '../../../../consensus/codec.js';
@@ -10,7 +10,7 @@ import { t } from '../../../../page/model/format.js';
 import { loadNetwork } from '../../../../page/model/network-params.js';
 import { request } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
-import { chapterState } from '../../chapter-runner.js';
+import { mined, notMined } from '../../facts.js';
 import { blockOf, branchOf, liveNode, type LiveNode } from '../../world.js';
 import { draftOf, largestPart, limitsOf, type Draft } from '../draft.js';
 import { hasValidSignature, withEdit, type Edit } from '../edit-payment.js';
@@ -55,17 +55,11 @@ function play(): Play {
     attempts.value = [...attempts.peek().filter(({ label }) => label !== attempt.label), attempt];
     checkAnswer(attempt, expected);
   };
-  const sendAsBlock = async (): Promise<Attempt> => {
-    // A block that is sent after the reader has left would get a node banned in another chapter.
-    const left = new AbortController();
-    const stopWatching = effect(() => {
-      if (chapterState.value?.play !== run) left.abort();
-    });
+  const sendAsBlock = async (ended: AbortSignal): Promise<Attempt> => {
     try {
       const { height } = await branchOf(node);
-      return await sendOwnBlock(await mineOwnBlock(edited(), height, (n) => (hashes.value = n), left.signal));
+      return await sendOwnBlock(await mineOwnBlock(edited(), height, (n) => (hashes.value = n), ended));
     } finally {
-      stopWatching();
       hashes.value = undefined;
     }
   };
@@ -138,7 +132,7 @@ function play(): Play {
     },
     view: () => hashes.value !== undefined && <p class="faint">{t('past.searching', { n: hashes.value })}</p>,
     button: t('money.paying.confirm'),
-    act: () => forge(sendAsBlock),
+    act: (ended) => forge(() => sendAsBlock(ended)),
     ...atOnce,
   };
   const postForgery: Step = {
@@ -198,7 +192,7 @@ function play(): Play {
     ...atOnce,
   };
 
-  const run: Play = {
+  return {
     steps: [
       earn,
       write,
@@ -210,6 +204,7 @@ function play(): Play {
       lookUpAlice,
       lookUpFresh,
     ],
+    facts: () => [mined(signed.id), notMined(edited().id)],
     explain: () => [
       t('money.paying.change', {
         input: amountText(sumOf(draft.value.inputs)),
@@ -247,7 +242,6 @@ function play(): Play {
       );
     },
   };
-  return run;
 }
 
 async function lookUp({ url }: LiveNode, owner: Owner, title: string): Promise<Lookup> {

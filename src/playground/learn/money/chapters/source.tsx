@@ -13,6 +13,7 @@ import { practiceWallet } from '../../../../consensus/coins/wallet.js';
 import { t } from '../../../../page/model/format.js';
 import { request } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
+import { mined } from '../../facts.js';
 import { branchOf, liveNode, type LiveNode } from '../../world.js';
 import { balanceAt, isInStep, mineTo, rulesAt, signAs, type Postable } from '../purse.js';
 import { Purses } from '../purses.jsx';
@@ -40,6 +41,7 @@ function play(): Play {
   const newest = signal<readonly Reward[]>([]);
   let rules: CoinRules = DEFAULT_COIN_RULES;
   let reward: Reward = { height: 0, cents: 0 };
+  let coinbaseId = '';
   let feeCents = 0;
   let toBob: Postable;
   let halvingHeight = 0;
@@ -53,6 +55,11 @@ function play(): Play {
     const missing = last - (await branchOf(node)).height;
     if (missing > 0) await mineTo(node, alice, missing);
     newest.value = await newestRewards(node);
+  };
+  const mineNext = async (): Promise<number> => {
+    const next = (await branchOf(node)).height + 1;
+    await mineUpTo(next);
+    return next;
   };
   const payBob = async (expected: string): Promise<void> => {
     const label = t('money.source.attempt', { reward: reward.height, height: (await branchOf(node)).height + 1 });
@@ -83,12 +90,12 @@ function play(): Play {
     button: t('money.source.mine'),
     async act() {
       rules = await rulesAt(node);
-      const next = (await branchOf(node)).height + 1;
-      await mineUpTo(next);
+      const next = await mineNext();
       // The wallet may hold older outputs, and the block may pay it in other ways too.
       const output = (await balanceAt(node, alice)).outputs.find((one) => one.isReward && (one.height ?? 0) >= next);
       if (output?.height == null) throw new Error(t('money.paying.tooLittle'));
       reward = { height: output.height, cents: rewardAt(output.height, rules) };
+      coinbaseId = output.id;
       feeCents = output.amountCents - reward.cents;
       const outputs = [{ amountCents: output.amountCents, owner: practiceWallet('bob').key }];
       toBob = await signAs(node, alice, { payer: alice.key, inputs: [output], outputs });
@@ -130,7 +137,7 @@ function play(): Play {
     text: () => t('money.source.accepted'),
     button: t('money.paying.confirm'),
     async act() {
-      await mineUpTo(height() + 1);
+      await mineNext();
       findHalving();
     },
     ...spread,
@@ -167,6 +174,7 @@ function play(): Play {
       const waiting = rules.maturity > 1 ? [payEarly, mature, payAgain, confirm] : [];
       return [earn, ...waiting, ...(isHalvingNear ? [halve()] : []), addUp];
     },
+    facts: () => [mined(coinbaseId, { height: reward.height }), ...(rules.maturity > 1 ? [mined(toBob.id)] : [])],
     explain: () => [
       t('money.source.created', { height: reward.height, amount: amountText(reward.cents) }),
       rules.maturity > 1

@@ -97,6 +97,7 @@ function play(): Play {
       ...raceOf(first),
       {
         text: () => describeOutcome(first),
+        facts: () => first.facts(),
         button: t('money.twice.again'),
         async act() {
           await second.fund();
@@ -119,6 +120,7 @@ function play(): Play {
       ...raceOf(second),
       {
         text: () => describeOutcome(second),
+        facts: () => second.facts(),
         button: t('money.twice.compare'),
         async act() {
           charted.value = { share: signal(MINORITY), confirmations: signal(confirmations.peek()) };
@@ -126,6 +128,7 @@ function play(): Play {
         hasHappened: () => true,
       },
     ],
+    facts: () => [...first.facts(), ...second.facts()],
     explain: () => [[first, second].map(describeResult).join(' '), t('money.twice.why')],
     subject: () => (
       <Rivals purchase={shown.value} isRefused={shown.value === first && refusal.value !== undefined}>

@@ -7,8 +7,9 @@ import { setSelection } from '../../../lab/page/selection.js';
 import { sourcesOf } from '../../../map/page/address-sources.js';
 import { hideReplay } from '../../../map/page/use-replay.js';
 import { expectDown } from '../../arrange.js';
-import type { Chapter, Play } from '../../chapter.js';
-import { agree, branchOf, heightOf, liveNodes, mineAt } from '../../world.js';
+import type { Chapter, Fact, Play } from '../../chapter.js';
+import { followed } from '../../facts.js';
+import { agree, heightOf, liveNode, liveNodes, mineAt, type Place } from '../../world.js';
 import { Acting } from '../acting.jsx';
 import { answerOf } from '../answer-of.js';
 import { isRunning, isUpToDate, kill } from '../kill.js';
@@ -41,9 +42,10 @@ function play(): Play {
   const names = (): Record<string, string> => ({ newcomer: newcomer.value, via });
   let second = '';
   let arrival = NOT_YET;
-  let height = 0;
+  let newest: Place = { hash: '', height: 0 };
   let minedMs = 0;
-  const hasSpread = (): boolean => agree() && liveNodes().every((node) => heightOf(node) >= height);
+  const hasSpread = (): boolean => agree() && liveNodes().every((node) => heightOf(node) >= newest.height);
+  const reached = (nodeId: string): Fact => followed(newest.hash, [liveNode(nodeId)]);
   setSelection(undefined);
   return {
     steps: [
@@ -51,7 +53,7 @@ function play(): Play {
         text: () => t('net.join.past'),
         button: t('net.join.mine', { n: BLOCKS }),
         async act() {
-          height = await mine(BLOCKS);
+          newest = await mineAt(liveNode(), BLOCKS);
         },
         hasHappened: hasSpread,
         waiting: () => t('net.join.spreading'),
@@ -66,8 +68,7 @@ function play(): Play {
         button: t('net.join.add'),
         view: () => newcomer.value !== '' && <Acting text={t('net.join.joining', names())} />,
         async act(ended) {
-          // After an error, the button waits for the same newcomer again.
-          newcomer.value ||= await addThrough(via);
+          newcomer.value = await addThrough(via);
           arrival = await answerOf(async () => arrivalOf(newcomer.value, via), ended);
         },
         hasHappened: () => true,
@@ -98,7 +99,7 @@ function play(): Play {
         answersGuess: true,
         button: t('net.join.mine', { n: 1 }),
         async act() {
-          height = await mine(1);
+          newest = await mineAt(liveNode());
           minedMs = performance.now();
         },
         hasHappened: () =>
@@ -106,7 +107,8 @@ function play(): Play {
         waiting: () => t('net.join.spreading'),
       },
       {
-        text: () => t('net.join.reached', { ...names(), height }),
+        text: () => t('net.join.reached', { ...names(), height: newest.height }),
+        facts: () => [() => !isRunning(via), reached(newcomer.value)],
         guess: {
           question: t('net.join.needs'),
           answers: [t('net.join.needs.any'), t('net.join.needs.first'), t('net.join.needs.all')],
@@ -120,21 +122,9 @@ function play(): Play {
         waiting: () => t('net.join.joining', { newcomer: second, via: newcomer.value }),
       },
     ],
+    facts: () => [reached(newcomer.value), reached(second)],
     explain: () => [t('net.join.both', { ...names(), second }), t('net.join.rule'), t('net.join.bitcoin')],
   };
-}
-
-/**
- * Mines at the page's current node.
- * @returns the height of its chain.
- * @throws MinichainError, or an Error if no node responds.
- */
-async function mine(blocks: number): Promise<number> {
-  const [miner] = liveNodes();
-  if (miner === undefined) throw new Error(t('learn.disagree'));
-  const { height } = await branchOf(miner);
-  await mineAt(miner, blocks);
-  return height + blocks;
 }
 
 /**

@@ -17,9 +17,9 @@ export const stale: Chapter = {
   play,
 };
 
-function progressOf({ isMining, tally }: StaleRun): string {
-  if (!isMining) return t('net.stale.settling');
-  return t('learn.pace.progress', { n: Math.min(tally.found, RUN_BLOCKS), blocks: RUN_BLOCKS });
+function progressOf({ progress }: StaleRun): string {
+  if (progress.value === undefined) return t('net.stale.settling');
+  return t('learn.pace.progress', { n: Math.min(progress.value, RUN_BLOCKS), blocks: RUN_BLOCKS });
 }
 
 /** @param excess by how many percentage points the estimate exceeds the count. */
@@ -90,6 +90,7 @@ function play(): Play {
       ),
       {
         text: () => t('net.stale.result', { stale: first.value.tally.stale, found: first.value.tally.found }),
+        facts: () => first.value.facts(),
         ...measure(second, () => <p>{t('net.stale.other', { delay: delayLabel(second().delay) })}</p>),
       },
       race(second, () => ({
@@ -99,11 +100,13 @@ function play(): Play {
       })),
       {
         text: comparison,
+        facts: () => second().facts(),
         view: () => <p>{t('net.stale.formula')}</p>,
         button: t('net.stale.toBitcoin'),
         hasHappened: () => true,
       },
     ],
+    facts: () => [...short.facts(), ...long.facts()],
     explain: () => [
       t('net.stale.rule'),
       comparison(),

@@ -146,6 +146,7 @@ function play(): Play {
       },
       eclipse.step,
     ],
+    facts: () => eclipse.facts,
     explain: () => [eclipse.explain(), t('net.stop.rule', { parts: starParts }), t('net.stop.bitcoin')],
     subject: () => eclipse.scene.value && <EclipsePicture scene={eclipse.scene.value} />,
   };

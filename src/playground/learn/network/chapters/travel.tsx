@@ -8,7 +8,8 @@ import { labNodes } from '../../../lab/page/lab.js';
 import { hideReplay } from '../../../map/page/use-replay.js';
 import { pathOf } from '../../../messages/block-path.js';
 import type { Chapter, Guess, Play, Step } from '../../chapter.js';
-import { branchOf, liveNodes, mineAt, namesOf, type Branch } from '../../world.js';
+import { followed } from '../../facts.js';
+import { liveNodes, mineAt, namesOf, type Place } from '../../world.js';
 import { Acting } from '../acting.jsx';
 import { answerOf } from '../answer-of.js';
 import { Choice } from '../choice.jsx';
@@ -25,6 +26,7 @@ const DELAY_MS = 200;
 
 interface Trial extends Journey {
   readonly shape: Shape;
+  readonly hash: string;
   /** Until the last node had the block. */
   readonly ms: number;
 }
@@ -91,12 +93,11 @@ function play(): Play {
       // The map lets the reader kill nodes and cut links, and the block would then not reach everybody.
       const isIntact = view.running.length === nodeIds.length && hasShape(view);
       if (miner === undefined || !isIntact) throw new Error(t('net.travel.changed'));
-      await mineAt(miner);
-      const mined = await branchOf(miner);
+      const mined = await mineAt(miner);
       const journey = await wholeJourney(mined, names.miner, ended);
       const { heights } = await readTally(labNodes.peek(), mined.height, mined.height);
       const ms = Math.max(...spreadOf(heights[0]![0]!.receivedMs).values());
-      trials.value = [...trials.value, { ...journey, ms, shape: order.value[round]! }];
+      trials.value = [...trials.value, { ...journey, ms, hash: mined.hash, shape: order.value[round]! }];
     },
     hasHappened: () => true,
   });
@@ -106,6 +107,7 @@ function play(): Play {
       ...SHAPES.flatMap((_, round) => [build(round), send(round)]),
       { text: lastResult, view: table, button: t('net.travel.compare'), hasHappened: () => true },
     ],
+    facts: () => trials.value.map(({ hash }) => followed(hash)),
     explain: () => [t('net.travel.noList'), t('net.travel.price'), t('net.travel.bitcoin')],
     more: table,
   };
@@ -129,7 +131,7 @@ function guessFor(shape: Shape, nodeIds: readonly string[]): Guess {
   return { question, answers, right: 1 };
 }
 
-function wholeJourney(mined: Branch, miner: string, ended: AbortSignal): Promise<Journey> {
+function wholeJourney(mined: Place, miner: string, ended: AbortSignal): Promise<Journey> {
   let before: Journey | undefined;
   return answerOf(async () => {
     const journey = await readJourney(mined, miner);
@@ -140,11 +142,11 @@ function wholeJourney(mined: Branch, miner: string, ended: AbortSignal): Promise
   }, ended);
 }
 
-async function readJourney({ tip, height }: Branch, miner: string): Promise<Journey | undefined> {
+async function readJourney({ hash, height }: Place, miner: string): Promise<Journey | undefined> {
   const live = liveNodes();
   const logs = labNodes.peek().map(async ({ nodeId }) => {
     const url = live.find((node) => node.nodeId === nodeId)?.url;
-    const query = { about: tip, routine: false };
+    const query = { about: hash, routine: false };
     const log = url === undefined ? url : await request(url, 'GET /lab/messages', { query }).catch(() => undefined);
     return { nodeId, messages: log?.messages };
   });

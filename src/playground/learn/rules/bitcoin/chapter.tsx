@@ -61,6 +61,7 @@ function play(): Play {
       step('compare', () => (topic.value = 'paste')),
       { ...step('own', () => undefined), view: () => <p class="faint">{rich('rules.bitcoin.where', { source })}</p> },
     ],
+    facts: () => [],
     explain: () => [
       t('rules.bitcoin.end.same'),
       t('rules.bitcoin.end.work', effortOf(recent, perSecond)),

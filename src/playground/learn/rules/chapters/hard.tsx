@@ -2,7 +2,8 @@ import { signal } from '@preact/signals';
 import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import { MinichainError } from '../../../../page/model/rest.js';
-import type { Chapter, Play } from '../../chapter.js';
+import type { Chapter, Fact, Play } from '../../chapter.js';
+import { mined } from '../../facts.js';
 import { handOut, postValid, signSpend, type HeldShare } from '../../money/hand-out.js';
 import { isInStep, postPayment, statusOf, type Postable } from '../../money/purse.js';
 import { until } from '../../until.js';
@@ -35,6 +36,8 @@ function play(): Play {
     contest.race(1, ended),
   );
 
+  const apart = (): Fact[] => contest.facts(true);
+
   const standing = (): string => {
     const lead = heightOf(keeper) - heightOf(leaver);
     return t(lead > 0 ? 'rules.hard.smallLeads' : 'rules.hard.largeLeads', { ...names, n: Math.abs(lead) });
@@ -54,7 +57,6 @@ function play(): Play {
         async act(ended) {
           coins = (await handOut(keeper, [{ name: 'alice', amountCents: COINS_CENTS }])).held;
           await until(() => isInStep(keeper), ended, SPREAD_TIMEOUT_MS);
-          ended.throwIfAborted();
           await contest.limit(liveNodes());
           stage.value = 'limited';
         },
@@ -88,10 +90,17 @@ function play(): Play {
         hasHappened: () => true,
       },
       race,
-      { text: standing, button: t('rules.swap'), act: async () => contest.swapShares(), hasHappened: () => true },
+      {
+        text: standing,
+        facts: apart,
+        button: t('rules.swap'),
+        act: async () => contest.swapShares(),
+        hasHappened: () => true,
+      },
       race,
       {
         text: standing,
+        facts: apart,
         button: t('rules.hard.look'),
         act: async () => void (stage.value = 'paying'),
         hasHappened: () => true,
@@ -106,7 +115,7 @@ function play(): Play {
         button: t('rules.hard.pay.button', names),
         async act(ended) {
           payment = await signSpend(keeper, 'alice', coins, { name: 'bob', amountCents: COINS_CENTS });
-          if ((await statusOf(keeper, payment.id)) === undefined) await postValid(keeper, payment);
+          await postValid(keeper, payment);
           await confirm('small', ended);
         },
         hasHappened: () => true,
@@ -123,6 +132,7 @@ function play(): Play {
         hasHappened: () => true,
       },
     ],
+    facts: () => [...apart(), mined(payment.id, {}, [keeper, leaver])],
     explain: () => [t('rules.hard.replayed', names), t('rules.hard.why')],
     subject: () => {
       const shared = t(stage.value === 'same' ? 'rules.rule.notYet' : 'rules.rule.old', names);

@@ -2,7 +2,6 @@ import { signal } from '@preact/signals';
 import { t } from '../../../../page/model/format.js';
 import type { Chapter, Guess, Play, Step } from '../../chapter.js';
 import { watchedStep } from '../../watched-step.js';
-import { agree } from '../../world.js';
 import { Contest } from '../contest.js';
 import { Lanes } from '../lanes.jsx';
 import { PowerSlider } from '../power-slider.jsx';
@@ -22,12 +21,13 @@ function play(): Play {
   const isLimited = signal(false);
   const outcomes: string[] = [];
   let droppedBefore = 0;
+  const isSplit = (): boolean => contest.stronger === 'large';
 
   const whoFollows: Guess = {
     question: t('rules.soft.race.question'),
     answers: [t('rules.soft.race.follows', names), t('rules.soft.race.splits'), t('rules.soft.race.yields')],
     get right() {
-      return contest.stronger === 'small' ? 0 : 1;
+      return isSplit() ? 1 : 0;
     },
   };
 
@@ -44,7 +44,7 @@ function play(): Play {
       await contest.race(ROUNDS, ended);
       const dropped = await contest.countDropped();
       const values = { ...names, percent: share.value, n: dropped - droppedBefore };
-      outcomes.push(t(agree() ? 'rules.soft.followed' : 'rules.soft.split', values));
+      outcomes.push(t(isSplit() ? 'rules.soft.split' : 'rules.soft.followed', values));
       droppedBefore = dropped;
     },
   );
@@ -76,6 +76,7 @@ function play(): Play {
       race,
       {
         text: () => outcomes[0]!,
+        facts: () => contest.facts(isSplit()),
         button: t('rules.swap'),
         act: async () => contest.swapShares(),
         hasHappened: () => true,
@@ -83,6 +84,7 @@ function play(): Play {
       predict,
       race,
     ],
+    facts: () => contest.facts(isSplit()),
     explain: () => [outcomes.at(-1)!, t('rules.soft.why')],
     more: () => <p class="faint">{t('rules.soft.bitcoin')}</p>,
     subject: () => (

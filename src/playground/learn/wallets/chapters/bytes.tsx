@@ -5,10 +5,11 @@ import { HEADER_BYTES } from '../../../../consensus/header.js';
 import { t } from '../../../../page/model/format.js';
 import { getBytes, send } from '../../../../page/model/rest.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
+import { mined } from '../../facts.js';
 import { isInStep, mineTo } from '../../money/purse.js';
 import { branchOf, liveNode, type LiveNode } from '../../world.js';
 import { guessOf } from '../chapter-parts.js';
-import { onePayment } from '../pay.js';
+import { pay } from '../pay.js';
 import { PhoneStage } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
 
@@ -33,7 +34,6 @@ function play(): Play {
   const node = liveNode();
   const phone = new Phone('shop', honest(node));
   const sizes = signal<Sizes | undefined>(undefined);
-  const payShop = onePayment(node, practiceWallet('alice'), phone.wallet, PRICE_CENTS);
   let paymentId = '';
   let blockBytes = 0;
 
@@ -41,8 +41,7 @@ function play(): Play {
     text: () => t('light.bytes.fill', { blocks: BLOCKS, texts: TEXTS_PER_BLOCK }),
     button: t('light.bytes.fill.button'),
     async act(ended) {
-      paymentId = await payShop();
-      blockBytes = 0;
+      paymentId = await pay(node, practiceWallet('alice'), phone.wallet, PRICE_CENTS);
       for (let i = 0; i < BLOCKS && !ended.aborted; i++) blockBytes += await mineFullBlock(node);
     },
     waiting: () => t('light.mining'),
@@ -69,6 +68,7 @@ function play(): Play {
   return {
     steps: [fill, check],
     subject: () => <PhoneStage phone={phone}>{sizes.value && <Comparison sizes={sizes.value} />}</PhoneStage>,
+    facts: () => [mined(paymentId)],
     explain() {
       const measured = sizes.peek();
       if (measured === undefined) return [];

@@ -4,6 +4,7 @@ import { t } from '../../../../page/model/format.js';
 import { cutOff } from '../../../lab/page/calls.js';
 import { arrange } from '../../arrange.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
+import { endsAt, mined } from '../../facts.js';
 import { handOut, postValid, signSpend, type HeldShare } from '../../money/hand-out.js';
 import { isInStep, mineTo, signAs, type Postable } from '../../money/purse.js';
 import { practiceWallet } from '../../../../consensus/coins/wallet.js';
@@ -22,8 +23,8 @@ function play(): Play {
   const names = { near: near.nodeId, far: far.nodeId };
   const phone = new Phone('shop', honest(near));
   let inputs: readonly HeldShare[] = [];
-  let payment: Postable | undefined;
-  let rival: Postable | undefined;
+  let payment: Postable;
+  let rival: Postable;
   /** What the phone showed while it asked only one node. */
   let alone = { n: 0, height: 0 };
 
@@ -42,39 +43,45 @@ function play(): Play {
     button: t('light.cut.buy.button'),
     async act() {
       const outputs = [{ amountCents: PRICE_CENTS, owner: phone.wallet.key }];
-      payment ??= await signAs(near, 'eve', { payer: practiceWallet('eve').key, inputs, outputs });
+      payment = await signAs(near, 'eve', { payer: practiceWallet('eve').key, inputs, outputs });
       await postValid(near, payment);
       await mineTo(near, 'eve', SETTLED);
     },
     waiting: () => t('light.mining'),
-    hasHappened: () => phone.counts(payment?.id, SETTLED),
+    hasHappened: () => phone.counts(payment.id, SETTLED),
   };
   const spendAgain: Step = {
-    text: () => t('light.cut.again', { n: phone.confirmationsOf(payment?.id) }),
+    text: () => t('light.cut.again', { n: phone.confirmationsOf(payment.id) }),
     button: t('light.cut.again.button'),
     async act() {
-      rival ??= await signSpend(far, 'eve', inputs, { name: 'eve', amountCents: PRICE_CENTS });
+      rival = await signSpend(far, 'eve', inputs, { name: 'eve', amountCents: PRICE_CENTS });
       await postValid(far, rival);
       await mineTo(far, far.nodeId, Math.max(1, phone.height + 1 - (await branchOf(far)).height));
     },
     waiting: () => t('light.mining'),
-    hasHappened: async () => heightOf(far) > phone.height && phone.counts(payment?.id),
+    hasHappened: async () => heightOf(far) > phone.height && phone.counts(payment.id),
   };
   const askAnother: Step = {
     text: () => t('light.cut.ask', names),
     guess: guessOf('cut.ask'),
     button: t('light.cut.ask.button', names),
     act() {
-      alone = { n: phone.confirmationsOf(payment?.id), height: phone.height };
+      alone = { n: phone.confirmationsOf(payment.id), height: phone.height };
       phone.alsoAsk(honest(far));
       return Promise.resolve();
     },
-    hasHappened: () => phone.hasUndone(payment?.id),
+    hasHappened: () => phone.hasUndone(payment.id),
   };
 
   return {
     steps: [isolate, buy, spendAgain, askAnother],
     subject: () => <PhoneStage phone={phone} />,
+    facts: () => [
+      mined(payment.id, {}, [near]),
+      mined(rival.id, {}, [far]),
+      endsAt(near, alone.height),
+      endsAt(far, phone.height),
+    ],
     explain: () => [t('light.cut.undone', { ...names, ...alone, best: phone.height }), t('light.cut.why', names)],
   };
 }

@@ -6,8 +6,9 @@ import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import { loadNetwork } from '../../../../page/model/network-params.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
+import { notFollowed } from '../../facts.js';
 import { mineOwnBlock, sendOwnBlock } from '../../money/own-block.js';
-import { isInStep, keyOf, mineTo, postableOf, randomWallet } from '../../money/purse.js';
+import { isInStep, keyOf, mineTo, owns, postableOf, randomWallet } from '../../money/purse.js';
 import { askEveryNode, checkAnswer, Verdicts, type Attempt } from '../../money/verdicts.jsx';
 import { branchOf, liveNodes } from '../../world.js';
 import { guessOf, twoNodes } from '../chapter-parts.js';
@@ -79,6 +80,7 @@ function play(): Play {
         <Verdicts attempts={attempts.value} />
       </PhoneStage>
     ),
+    facts: () => [notFollowed(forged!.block.hash), owns(node, phone.wallet, phone.balanceCents)],
     explain: () => [
       t('light.forge.believed', { before: amountText(believedCents), after: amountText(phone.balanceCents) }),
       t('light.forge.full'),

@@ -5,11 +5,12 @@ import { practiceWallet } from '../../../../consensus/coins/wallet.js';
 import { amountText } from '../../../../page/model/amount.js';
 import { rich, t } from '../../../../page/model/format.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
-import { balanceAt, isInStep, mineTo } from '../../money/purse.js';
+import { mined } from '../../facts.js';
+import { balanceAt, isInStep, mineTo, owns } from '../../money/purse.js';
 import { heightOf, liveNode, liveNodes, namesOf } from '../../world.js';
 import { guessOf } from '../chapter-parts.js';
 import { hidingNode } from '../lying-node.js';
-import { onePayment } from '../pay.js';
+import { pay } from '../pay.js';
 import { AskedName, PhoneStage } from '../phone-picture.jsx';
 import { EVES_NODE, honest, Phone, walletNodeOf } from '../phone.js';
 
@@ -25,10 +26,8 @@ function play(): Play {
   const phone = new Phone('you', [EVES_NODE, hidingNode(walletNodeOf(node), hidden)]);
   /** The balance that a full node finds for the phone's key. */
   const trueCents = signal(0);
-  const payGift = onePayment(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
-  const payShop = onePayment(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
-  let giftId: string | undefined;
-  let purchaseId: string | undefined;
+  let giftId = '';
+  let purchaseId = '';
   let believedCents = 0;
 
   async function isUpToDate(): Promise<boolean> {
@@ -41,7 +40,7 @@ function play(): Play {
     text: () => t('light.hide.receive'),
     button: t('light.receive', { amount: amountText(GIFT_CENTS) }),
     async act() {
-      giftId = await payGift();
+      giftId = await pay(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
       await mineTo(node, node.nodeId);
     },
     hasHappened: isUpToDate,
@@ -51,7 +50,7 @@ function play(): Play {
     guess: guessOf('hide.spend'),
     button: t('light.hide.spend.button'),
     async act() {
-      purchaseId = await payShop();
+      purchaseId = await pay(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
       hidden.add(purchaseId);
       await mineTo(node, node.nodeId);
     },
@@ -75,6 +74,7 @@ function play(): Play {
         <Knowledge phone={phone} names={[EVES_NODE, ...namesOf(others)]} cents={trueCents.value} />
       </PhoneStage>
     ),
+    facts: () => [mined(purchaseId), owns(node, phone.wallet, phone.balanceCents)],
     explain: () => [
       t('light.hide.found', {
         before: amountText(believedCents),

@@ -4,11 +4,12 @@ import { practiceWallet, type Wallet } from '../../../../consensus/coins/wallet.
 import { amountText } from '../../../../page/model/amount.js';
 import { t } from '../../../../page/model/format.js';
 import type { Chapter, Play, Step } from '../../chapter.js';
-import { isInStep, mineTo, randomWallet, signAs } from '../../money/purse.js';
+import { mined } from '../../facts.js';
+import { isInStep, mineTo, owns, randomWallet, signAs } from '../../money/purse.js';
 import { askEveryNode, checkAnswer, Verdicts, type Attempt } from '../../money/verdicts.jsx';
 import { liveNode } from '../../world.js';
 import { guessOf } from '../chapter-parts.js';
-import { onePayment } from '../pay.js';
+import { pay } from '../pay.js';
 import { PhoneStage, type Secret } from '../phone-picture.jsx';
 import { honest, Phone } from '../phone.js';
 
@@ -28,10 +29,8 @@ function play(): Play {
   const eve = practiceWallet('eve');
   const secret = signal<Secret>('none');
   const attempts = signal<readonly Attempt[]>([]);
-  const payGift = onePayment(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
-  const payShop = onePayment(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
   let giftId = '';
-  let purchaseId: string | undefined;
+  let purchaseId = '';
 
   /** Sends every node a payment of the gift to its signer, and expects them to refuse it with `code`. */
   async function tryToTake(label: string, payer: Wallet, signer: Wallet, code: string): Promise<Attempt> {
@@ -52,7 +51,7 @@ function play(): Play {
     text: () => t('light.keys.receive'),
     button: t('light.receive', { amount: amountText(GIFT_CENTS) }),
     async act() {
-      giftId = await payGift();
+      giftId = await pay(node, practiceWallet('alice'), phone.wallet, GIFT_CENTS);
       await mineTo(node, node.nodeId);
     },
     hasHappened: async () => (await isInStep(node)) && phone.counts(giftId),
@@ -86,7 +85,7 @@ function play(): Play {
     async act() {
       secret.value = 'kept';
       attempts.value = [];
-      purchaseId = await payShop();
+      purchaseId = await pay(node, phone.wallet, practiceWallet('shop'), PRICE_CENTS);
       await mineTo(node, node.nodeId);
     },
     hasHappened: async () => (await isInStep(node)) && phone.counts(purchaseId),
@@ -99,6 +98,7 @@ function play(): Play {
         <Verdicts attempts={attempts.value} />
       </PhoneStage>
     ),
+    facts: () => [mined(purchaseId), owns(node, phone.wallet, phone.balanceCents)],
     explain: () => [
       t('light.keys.paid', { amount: amountText(phone.balanceCents) }),
       t('light.keys.why'),
