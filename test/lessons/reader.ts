@@ -7,8 +7,8 @@ import { VirtualTab } from './virtual-tab.js';
 
 /** The page draws what the nodes report within this time. A real reader takes longer. */
 const LOOK_MS = 1_000;
-const BUTTON = '.learn .task button.primary:not([disabled])';
-const QUESTION = '.learn fieldset:not([disabled]) input[name=guess]';
+export const BUTTON = '.learn .task button.primary:not([disabled])';
+export const QUESTION = '.learn fieldset:not([disabled]) input[name=guess]';
 
 /** Uses the lesson's panel in a virtual tab, as a learner does. */
 export class Reader {
