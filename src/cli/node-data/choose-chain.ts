@@ -69,7 +69,7 @@ async function checkIsMeant(
     (await isAnyNodeIn(parent, 'coins/*')) ||
     ((await isServed(config.lab.nodes)) && !(await isAnyNodeIn(parent, '*')))
   ) {
-    const problem = `the nodes run on other data than ${printable(dataDir)}, as with --coins or --fresh`;
+    const problem = `the nodes run on other data than ${printable(dataDir)}, as with --class, --coins or --fresh`;
     throw new CliError(`${problem}: name the folder that you mean with --data-dir`, EXIT.usage);
   }
 }
