@@ -184,6 +184,8 @@ describe('a class with phones', () => {
     const { number } = await guestNamed('Chloé');
     await network.nodes[0].post(`/class/guests/${number}`, { state: 'removed' });
     await phones[2]!.getByText('You are no longer in the room').waitFor();
+    // A removal turns approval on, which would keep the next test's phone waiting.
+    await network.nodes[0].post('/class/settings', { approvesNames: false });
   });
 
   it('recognises at the link a phone that typed the code, and counts it only while it is there', async () => {

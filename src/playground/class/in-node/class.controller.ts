@@ -58,7 +58,10 @@ export class ClassController {
   @Post('guests/:number')
   @HttpCode(200)
   @Administers({ isGuarded: true })
-  @ApiOperation({ summary: 'Admit a guest, hide its name, or remove it from the room' })
+  @ApiOperation({
+    summary: 'Admit a guest, hide its name, or remove it from the room',
+    description: '`hidden` also admits a waiting guest. `removed` turns `approvesNames` on.',
+  })
   @ApiOkResponse(CLASS)
   changeGuest(
     @Param('number', { schema: guestNumberSchema }) number: number,

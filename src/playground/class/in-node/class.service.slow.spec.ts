@@ -1,8 +1,12 @@
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { SimulatedMiner } from '../../../../test/support/simulated-miner.js';
 import { SimNetwork } from '../../../../test/support/sim-network.js';
+import { DATABASE } from '../../../node/base/common/injection-keys.js';
+import type { Database } from '../../../node/base/storage/database.js';
+import { openStoredText } from '../../../node/base/storage/stored-text.js';
 import type { Node } from '../../../node/node.js';
 import { WorkDesk } from './desk/work-desk.js';
+import { ClusterControls } from '../../lab/in-node/cluster-controls.js';
 import { LabOrders } from '../../lab/in-node/lab-orders.js';
 import { LabService } from '../../lab/in-node/lab.service.js';
 import { ClassService } from './class.service.js';
@@ -27,6 +31,20 @@ beforeEach(async () => {
 });
 
 afterEach(() => network.close());
+
+function join(): Guest {
+  return room.join({ code: 'K7M2', name: 'Ada' });
+}
+
+function database(): Database {
+  return node.app.get<Database>(DATABASE);
+}
+
+async function restart(how: 'stop' | 'kill' | 'reindex' = 'stop'): Promise<void> {
+  await network[how]('a');
+  node = await network.restart('a');
+  room = node.app.get(ClassService);
+}
 
 /** Mines until the guest has found a share. */
 async function work(guest: Guest): Promise<void> {
@@ -76,29 +94,74 @@ it('guests of a later class on the same chain get new numbers', async () => {
     await network.pass(500);
     hand.mine(500);
   }
-  await network.stop('a');
-  node = await network.restart('a');
-  room = node.app.get(ClassService);
+  await restart();
   expect(room.join({ code: 'K7M2', name: 'Cleo' }).number).toBe(3);
 });
 
-it.each([
-  ['was on', true, 'here', 'waiting'],
-  ['was off, but a name was hidden', false, 'hidden', 'waiting'],
-  ['was off, but a guest was removed', false, 'removed', 'waiting'],
-  ['was off', false, 'here', 'here'],
-] as const)('after restarts, names need approval or not if approval %s', async (_, approvesNames, state, expected) => {
-  const rejoin = async (): Promise<Guest['state']> => {
-    await network.stop('a');
-    room = (await network.restart('a')).app.get(ClassService);
-    return room.join({ code: 'K7M2', name: 'Ada' }).state;
-  };
-  room.set({ approvesNames: true });
-  room.change(room.join({ code: 'K7M2', name: 'Ada' }).number, { state });
-  room.set({ approvesNames });
-  expect([await rejoin(), await rejoin()]).toEqual([expected, expected]);
+it.each<[string, () => void, Guest['state']]>([
+  ['approval was on', () => room.set({ approvesNames: true }), 'waiting'],
+  ['a name was hidden', () => room.change(join().number, { state: 'hidden' }), 'waiting'],
+  [
+    'a guest was removed, and approval was turned off again',
+    () => {
+      room.change(join().number, { state: 'removed' });
+      room.set({ approvesNames: false });
+    },
+    'waiting',
+  ],
+  ['the room was closed', () => room.set({ isOpen: false }), 'waiting'],
+  ['the stored value is damaged', () => openStoredText(database(), 'class_approves_names').save('t', 'now'), 'waiting'],
+  ['the room was closed and opened again', () => [false, true].forEach((isOpen) => room.set({ isOpen })), 'here'],
+  ['a guest was only admitted', () => room.change(join().number, { state: 'here' }), 'here'],
+])('after restarts, names need approval or not if %s', async (_, act, expected) => {
+  act();
+  for (const how of ['kill', 'stop'] as const) {
+    await restart(how);
+    expect(join().state).toBe(expected);
+  }
   room.set({ approvesNames: false });
-  expect(await rejoin()).toBe('here');
+  await restart();
+  expect(join().state).toBe('here');
+});
+
+it('the way of mining stays after a crash, a clean restart and a reindex', async () => {
+  room.set({ mode: 'fastest' });
+  await restart('kill');
+  await restart('stop');
+  await restart('reindex');
+  expect(room.view().mode).toBe('fastest');
+  room.set({ mode: 'all' });
+  await restart();
+  expect(room.view().mode).toBe('all');
+});
+
+it('removing a guest turns approval on at once, and hiding a name does not', () => {
+  room.change(join().number, { state: 'hidden' });
+  const second = join();
+  expect(second.state).toBe('here');
+  room.change(second.number, { state: 'removed' });
+  expect(join().state).toBe('waiting');
+});
+
+it('a lesson that was ended leaves no settings to the next class on its chain', async () => {
+  vi.spyOn(node.app.get(ClusterControls), 'endCluster').mockResolvedValue();
+  room.change(join().number, { state: 'removed' });
+  room.set({ mode: 'fastest', isOpen: false });
+  await room.end('keep');
+  await restart();
+  expect(room.view()).toMatchObject({ mode: 'all', approvesNames: false, isOpen: true });
+});
+
+it('the teacher can remove a guest and end the lesson while the node cannot write', async () => {
+  const endCluster = vi.spyOn(node.app.get(ClusterControls), 'endCluster').mockResolvedValue();
+  room.set({ mode: 'fastest' });
+  const guest = join();
+  database().pragma('query_only = ON');
+  expect(() => room.change(guest.number, { state: 'removed' })).toThrow('readonly');
+  expect([guest.state, join().state]).toEqual(['removed', 'waiting']);
+  await expect(room.end('keep')).rejects.toThrow('readonly');
+  expect(endCluster).toHaveBeenCalledWith('keep');
+  database().pragma('query_only = OFF');
 });
 
 it('a guest loses its slot after a long absence but keeps it during a brief disconnection', async () => {

@@ -55,9 +55,12 @@ export class ClassService implements Service {
   readonly #notifier: RoomNotifier;
   readonly #speeds = new WeakMap<Guest, number | undefined>();
   readonly #storedApproval: StoredText;
+  readonly #storedMode: StoredText;
   #port: number;
   #messages: Message[] = [];
   #isOpen = true;
+  /** Whether the teacher has ended the lesson on the page. */
+  #isOver = false;
   #approvesNames: boolean;
   /** Whether the teacher has hidden or removed a name since the node started. */
   #hasRejectedName = false;
@@ -84,7 +87,9 @@ export class ClassService implements Service {
     this.#config = config.class;
     this.#port = config.class.port ?? 0;
     this.#storedApproval = openStoredText(database, 'class_approves_names');
-    this.#approvesNames = this.#storedApproval.load() === 'true';
+    this.#storedMode = openStoredText(database, 'class_mode');
+    // A damaged value must not let a rejected name in.
+    this.#approvesNames = (this.#storedApproval.load() ?? 'false') !== 'false';
     this.code = (config.class.code ?? newRoomCode((count) => random.bytes(count))).toUpperCase();
     this.#guests = new Guests(config.class.maxGuests, clock, random, ({ miner }) => {
       if (miner !== undefined) desk.leave(miner);
@@ -95,6 +100,7 @@ export class ClassService implements Service {
   }
 
   start(): void {
+    if (this.#storedMode.load() === 'fastest') this.desk.mode = 'fastest';
     this.#guests.lastNumber = this.#board.read();
     this.chain.events.on('tip', (change) => this.#onTip(change));
     this.desk.events.on('work', (work) => {
@@ -103,7 +109,6 @@ export class ClassService implements Service {
     this.#addressWatch = every(this.clock, ADDRESS_POLL_MS, () => this.#noteAddress());
   }
 
-  /** Closes the event streams, because the HTTP servers would otherwise wait for them to end before shutting down. */
   stop(): void {
     this.#addressWatch?.cancel();
     this.endStreams();
@@ -255,7 +260,7 @@ export class ClassService implements Service {
       for (const guest of this.#guests.all) this.#notifier.you(guest);
     }
     this.#emit('settings');
-    this.#storeApproval();
+    this.#store();
   }
 
   /** @throws HttpProblem */
@@ -265,7 +270,9 @@ export class ClassService implements Service {
     this.#setState(guest, state);
     this.#notifier.roomSoon();
     this.#hasRejectedName ||= state === 'hidden' || state === 'removed';
-    this.#storeApproval();
+    // A removed student could otherwise join again at once, as a new guest.
+    if (state === 'removed') this.set({ approvesNames: true });
+    else this.#store();
   }
 
   /** @throws HttpProblem if this node is not run by a cluster, because only a cluster can end the class. */
@@ -275,22 +282,34 @@ export class ClassService implements Service {
 
   /** Ends the class and stops all nodes of the cluster. */
   async end(chain: ChainEnd): Promise<void> {
-    this.endStreams();
-    await this.cluster.endCluster(chain);
-  }
-
-  endStreams(): void {
+    this.#isOver = true;
     this.#isOpen = false;
-    this.#notifier.end();
+    this.endStreams();
+    try {
+      this.#store();
+    } finally {
+      await this.cluster.endCluster(chain);
+    }
   }
 
   /**
-   * Names are never stored, so after a restart only approval can keep a rejected name out. Call this last, so that a
-   * full disk does not keep the teacher from hiding a name.
+   * Closes the event streams, because the HTTP servers would otherwise wait for them to end before shutting down. If
+   * only this node stops, the phones keep reconnecting as after a crash, until the restarted node asks them to join.
    */
-  #storeApproval(): void {
-    const text = String(this.#approvesNames || this.#hasRejectedName);
-    if (text !== (this.#storedApproval.load() ?? 'false')) this.#storedApproval.save(text, 'now');
+  endStreams(): void {
+    this.#notifier.close(this.#isOver || this.cluster.isEnding);
+  }
+
+  /**
+   * Stores the settings for the node's next start, which are the defaults once the lesson is over. Guests are never
+   * stored, so a room that stayed closed would lock the whole class out, and only approval can keep a rejected name
+   * out. Call this last, so that a full disk does not keep the teacher from hiding a name.
+   */
+  #store(): void {
+    const approval = String(!this.#isOver && (this.#approvesNames || this.#hasRejectedName || !this.#isOpen));
+    if (approval !== (this.#storedApproval.load() ?? 'false')) this.#storedApproval.save(approval, 'now');
+    const mode = this.#isOver ? 'all' : this.desk.mode;
+    if (mode !== (this.#storedMode.load() ?? 'all')) this.#storedMode.save(mode, 'now');
   }
 
   #noteAddress(): void {

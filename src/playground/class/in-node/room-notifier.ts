@@ -69,11 +69,11 @@ export class RoomNotifier {
     });
   }
 
-  /** Notifies all guests that the class is over and closes their streams. */
-  end(): void {
+  /** Closes the streams of all guests. A phone reconnects unless it is told that the class is over. */
+  close(isOver: boolean): void {
     this.#next?.cancel();
     for (const { stream } of this.deps.guests.all) {
-      stream?.send('end', {});
+      if (isOver) stream?.send('end', {});
       stream?.end();
     }
   }

@@ -247,12 +247,19 @@ describe('a join request', () => {
     await small.post('/class/guests/1', { state: 'removed' });
     await waitFor("the first guest's connection closes", () => guests[0]!.isClosed);
     await expect(guests[0]!.connect()).rejects.toThrow('403');
-    guests.push(await Phone.join(url, 'd'));
+    await Phone.join(url, 'd');
     await small.post('/class/settings', { isOpen: false });
     await expect(Phone.join(url, 'e')).rejects.toThrow('403 room-closed');
     await small.close();
-    await waitFor('all guests receive the end event', () => guests.slice(1).every((phone) => phone.latest('end')));
   });
+});
+
+it('a node that stops closes the streams, but does not tell the phones that the lesson is over', async () => {
+  const app = await startRestApp(SETTINGS);
+  const phone = await Phone.join(view(app).url, 'Ada');
+  await app.close();
+  await waitFor('the connection closes', () => phone.isClosed);
+  expect(phone.latest('end')).toBeUndefined();
 });
 
 describe('the teacher', () => {

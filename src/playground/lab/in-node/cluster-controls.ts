@@ -30,6 +30,11 @@ export class ClusterControls {
     private readonly leaving: LeavingNode,
   ) {}
 
+  /** Whether the whole cluster is about to stop. Only a cluster with a class announces that. */
+  get isEnding(): boolean {
+    return this.cluster?.state?.isEnding === true;
+  }
+
   /**
    * @param check only report whether the request would be rejected.
    * @throws HttpProblem
