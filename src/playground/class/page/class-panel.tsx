@@ -139,6 +139,7 @@ function GuestRow({ guest }: { readonly guest: Guest }): JSX.Element {
       <td>{lastSeenSeconds > 0 ? t('class.away') : hashesPerSecond === 0 ? '–' : hashRate(hashesPerSecond)}</td>
       <td>
         {state === 'waiting' && <Change guest={guest} to="here" text={t('class.admit')} />}
+        {state === 'waiting' && <Change guest={guest} to="hidden" text={t('class.admit.hidden')} />}
         {state === 'here' && <Change guest={guest} to="hidden" text={t('class.hide')} />}
         {state === 'hidden' && <Change guest={guest} to="here" text={t('class.unhide')} />}
         <Change guest={guest} to="removed" text={t('class.remove')} />
