@@ -7,7 +7,9 @@ import { toChain } from '../lab/page/calls.js';
 import { currentChain, lab } from '../lab/page/lab.js';
 import { ChapterLink } from './chapter-link.jsx';
 import { isPreparingCoins } from './lazy-sandbox.jsx';
+import { chapterAt } from './lessons.js';
 import { purposeOf } from './own-chains.js';
+import { resumeAddress } from './progress.js';
 import { leaveChain, returnError, returningTo } from './switch-chain.js';
 import './chain-notice.css';
 
@@ -42,7 +44,7 @@ function ChainNotice(): JSX.Element | null {
       <button type="button" class="primary" onClick={() => void leaveChain()}>
         {t('money.lesson.back')}
       </button>
-      <ChapterLink to={purpose}>{t('money.lesson.open')}</ChapterLink>
+      <ChapterLink to={resumeAddress(chapterAt(purpose).lesson)}>{t('money.lesson.open')}</ChapterLink>
       {purpose === 'network' && <p class="map-ideas">{t('net.freePlay.ideas')}</p>}
       {returnError.value !== '' && <p class="error">{returnError.value}</p>}
     </div>

@@ -10,6 +10,8 @@ import { tree } from '../../page/tree/scene.js';
 import { ENTRY_FIELD, focusEntry } from '../../page/ui/composer.jsx';
 import { withinPage } from '../../page/ui/top-bar.jsx';
 import { ChapterLink } from './chapter-link.jsx';
+import { chapterAt } from './lessons.js';
+import { resumeAddress } from './progress.js';
 
 const isFirstScreen = computed(
   () =>
@@ -29,14 +31,16 @@ const hasRoom = computed(
 /** Says what minichain is and where to begin, in the space that an empty chain leaves. */
 export function Invitation(): JSX.Element | null {
   if (!isFirstScreen.value || !hasRoom.value) return null;
+  const { lesson } = chapterAt('blocks');
+  const address = resumeAddress(lesson);
   return (
     <div class="invitation">
       <p>
         <b>{t('invitation.what')}</b> {t('invitation.how')}
       </p>
       <div class="row">
-        <ChapterLink to="blocks" class="button start">
-          {t('invitation.start')}
+        <ChapterLink to={address} class="button start">
+          {t(address === lesson.name ? 'invitation.start' : 'invitation.resume')}
         </ChapterLink>
         <a class="button" href={`#${ENTRY_FIELD}`} onClick={withinPage(focusEntry)}>
           {t('post.title')}

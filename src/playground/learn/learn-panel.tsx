@@ -26,7 +26,7 @@ import {
   type ChapterState,
 } from './chapter-runner.js';
 import { addressOf, chapterAt, LESSONS, loadLesson, type Lesson } from './lessons.js';
-import { markFinished } from './progress.js';
+import { isFinished, markFinished, resumeAddress } from './progress.js';
 import { troubleOf } from './trouble.js';
 import { WithBadges } from './with-badges.jsx';
 import './learn.css';
@@ -105,22 +105,27 @@ function Contents({ lesson, number }: Pick<ChapterState, 'lesson' | 'number'>): 
     <nav aria-label={t('learn.chapters')}>
       {lesson.title !== undefined && <b>{lesson.title()}</b>}
       <ol>
-        {lesson.chapters.map((chapter, i) => (
-          <li key={i}>
-            <ChapterLink
-              to={addressOf(lesson, chapter)}
-              aria-current={i + 1 === number ? 'step' : undefined}
-              aria-label={t('learn.chapter', { number: i + 1, title: chapter.text('title') })}
-              title={chapter.text('title')}
-            >
-              {i + 1}
-            </ChapterLink>
-          </li>
-        ))}
+        {lesson.chapters.map((chapter, i) => {
+          const isDone = isFinished(lesson, chapter);
+          const title = chapter.text('title');
+          return (
+            <li key={i}>
+              <ChapterLink
+                to={addressOf(lesson, chapter)}
+                class={isDone ? 'finished' : undefined}
+                aria-current={i + 1 === number ? 'step' : undefined}
+                aria-label={t(isDone ? 'learn.chapterFinished' : 'learn.chapter', { number: i + 1, title })}
+                title={title}
+              >
+                {i + 1}
+              </ChapterLink>
+            </li>
+          );
+        })}
       </ol>
       <span class="leave">
         {lesson.others.map((name) => (
-          <ChapterLink key={name} to={name}>
+          <ChapterLink key={name} to={resumeAddress(chapterAt(name).lesson)}>
             {titleOf(chapterAt(name).lesson)}
           </ChapterLink>
         ))}
@@ -340,7 +345,9 @@ function nextOf(lesson: LoadedLesson, number: number): { address: string; title:
   const chapter = lesson.chapters[number];
   if (chapter !== undefined) return { address: addressOf(lesson, chapter), title: chapter.text('title') };
   const next = LESSONS[LESSONS.findIndex(({ name }) => name === lesson.name) + 1];
-  return next === undefined || lesson.ending !== undefined ? undefined : { address: next.name, title: titleOf(next) };
+  return next === undefined || lesson.ending !== undefined
+    ? undefined
+    : { address: resumeAddress(next), title: titleOf(next) };
 }
 
 /** Offers to restart the chapter after an error, or if the network is not in the state that the chapter needs. */

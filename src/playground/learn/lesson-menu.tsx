@@ -3,7 +3,7 @@ import { t } from '../../page/model/format.js';
 import { Menu } from '../../page/ui/menu.jsx';
 import { ChapterLink } from './chapter-link.jsx';
 import { LESSONS, minutesOf, type Lesson } from './lessons.js';
-import { isFinished } from './progress.js';
+import { isFinished, resumeAddress } from './progress.js';
 
 export function LessonMenu(): JSX.Element {
   return (
@@ -15,12 +15,11 @@ export function LessonMenu(): JSX.Element {
   );
 }
 
-/** The link exists only while the menu is open, so it also shows the progress that another tab has made. */
 function LessonLink({ lesson, number }: { readonly lesson: Lesson; readonly number: number }): JSX.Element {
   const count = lesson.chapters.length;
   const done = lesson.chapters.filter((chapter) => isFinished(lesson, chapter)).length;
   return (
-    <ChapterLink to={lesson.name}>
+    <ChapterLink to={resumeAddress(lesson)}>
       <b>
         {number}. {t(`top.${lesson.menu}`)}
       </b>{' '}

@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { CODES } from '../../page/language/language-files.js';
 import { readLanguage } from '../../page/language/language-folder.js';
 import { addressOf, chapterAt, LESSONS, minutesOf } from './lessons.js';
-import { isFinished, markFinished } from './progress.js';
+import { isFinished, markFinished, resumeAddress } from './progress.js';
 
 /** The chapters of minichain 2.1, which numbered them from 1 in this order. Never change this list. */
 const RELEASED = Object.entries({
@@ -66,6 +66,24 @@ describe('progress', () => {
     storage('finished chapter 7', 'finished chapter 22');
     const finished = ALL.filter(({ lesson, chapter }) => isFinished(lesson, chapter));
     expect(finished.map(({ address }) => address)).toEqual(['blocks/cut', 'wallets/keys']);
+  });
+
+  it.each([
+    ['wallets', [], 'wallets/keys'],
+    ['wallets', [22], 'wallets/bytes'],
+    ['wallets', [23, 24], 'wallets/keys'],
+    ['wallets', [22, 23, 25], 'wallets/cut'],
+    ['wallets', [22, 23, 24, 25, 26], 'wallets/keys'],
+    // The sheet leaves this chapter out, but the menu counts it.
+    ['blocks', [1, 2, 3, 5], 'blocks/news'],
+  ])('resumes %s after the chapters %j at %s', (name, finished, chapter) => {
+    storage(...finished.map((alias) => `finished chapter ${alias}`));
+    expect(opened(resumeAddress(chapterAt(name).lesson))).toBe(chapter);
+  });
+
+  it('changes no address', () => {
+    storage('finished chapter 22');
+    expect(['wallets', 'wallets/keys', '22'].map(opened)).toEqual(Array(3).fill('wallets/keys'));
   });
 
   it('of a newer chapter is stored under its address', () => {
