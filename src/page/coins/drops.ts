@@ -2,7 +2,7 @@
 import { effect, signal, untracked, type ReadonlySignal } from '@preact/signals';
 import type { TransactionStatus } from '../../client/answers.js';
 import { reportedDrops } from '../model/follow.js';
-import { labChanges } from '../model/changes.js';
+import { snapshots } from '../model/changes.js';
 import { reorgs } from '../model/reorgs.js';
 import { rereader } from '../model/rereader.js';
 import { request } from '../model/rest.js';
@@ -34,8 +34,8 @@ const reread = rereader(async () => {
 });
 
 effect(() => {
-  // `labChanges` also counts snapshots, which follow a node's restart.
-  void [reportedDrops.value, reorgs.value, labChanges.value];
+  // A node forgets its drops when it restarts.
+  void [reportedDrops.value, reorgs.value, snapshots.value];
   untracked(() => void reread());
 });
 

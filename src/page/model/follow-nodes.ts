@@ -105,6 +105,7 @@ function lose(url: string): void {
 
 function applySnapshot(url: string, { status, peers, mempool, forks }: Snapshot): void {
   steps.flush(url);
+  noteChange('snapshots');
   noteChange('lab');
   const before = states.value.get(url);
   const takesOver = before !== undefined && isSuccessor(before);
