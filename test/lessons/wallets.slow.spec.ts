@@ -38,6 +38,8 @@ playLesson('wallets', 'en', [
   [
     'Can a miner invent coins?',
     async (reader) => {
+      await reader.hasStep();
+      expect(reader.texts('.learn .task > p')[0]).toContain('a payment of 1000000 coins');
       const { ending, stages } = await reader.play();
       expect(stages[1]).toMatch(
         /Balance 1000000 \+1000000 from eve 1 confirmation .*behind Eve’s node block \d+, up to/,
@@ -54,7 +56,7 @@ playLesson('wallets', 'en', [
     async (reader) => {
       const { ending, stages } = await reader.play();
       expect(stages[2]).toMatch(
-        /Balance 20 .*up to date .*Eve’s node Knows that your phone owns \S+ which has 5 coins.*node-1 Nothing/,
+        /Balance 20 .*up to date .*Eve’s node Knows that the key \S+ belongs to your phone and has 5 coins.*node-1 Nothing/,
       );
       expect(stages[3]).toContain('Balance 5 −15 to shop');
       expect(ending).toMatch(/kept the balance at 20, .* to 5\. The price: 4 nodes/);

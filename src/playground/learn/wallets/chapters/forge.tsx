@@ -35,7 +35,7 @@ function play(): Play {
   let believedCents = 0;
 
   const mine: Step = {
-    text: () => t('light.forge.mine', { n: INVENTED_CENTS / 100 }),
+    text: () => t('light.forge.mine', { amount: amountText(INVENTED_CENTS) }),
     guess: guessOf('forge.mine'),
     button: t('light.forge.mine.button'),
     async act(ended) {
