@@ -92,8 +92,10 @@ export async function visit(
       /\/(lab|minichain\.html|blocks\/\w+(\?limit=\d)?|transactions\/\w+(\/proof\?.*|\/safety)?)$/.test(
         message.location().url,
       );
-    // The page keeps polling a node that is down, to tell that from a proxy's interference.
-    const isPollOfDeadNode = message.location().url.endsWith('/status') && message.text().includes('net::ERR_');
+    // The page keeps polling a node that is down, to tell that from a proxy's interference. It also asks the home node
+    // for another way to that node, and the home node may be going down too.
+    const isPollOfDeadNode =
+      /\/(status|lab\/nodes)$/.test(message.location().url) && message.text().includes('net::ERR_');
     if (message.type() === 'error' && !isExpected && !isPollOfDeadNode) faults.push(message.text());
   });
   page.on('request', (request) => {

@@ -162,6 +162,23 @@ it('says that it has lost its way in if it can reach only one port', async () =>
   await expectChoices(page, 3);
 });
 
+it("finds the other nodes' own addresses after they were slow, even once its node is down", async () => {
+  const isOfOthers = (url: URL): boolean => [2, 3].some((n) => url.href === `${cluster.url(n)}/status`);
+  let isSlow = true;
+  const { page } = await visitForTest(browser, cluster.url(1), {
+    prepare: async (target) => void (await target.route(isOfOthers, (route) => isSlow || route.continue())),
+  });
+  await expectChoices(page, 3);
+  await cluster.post(2, '/lab/nodes/node-1/kill');
+  await notice(page, 'This page has lost its way into the network').waitFor();
+  isSlow = false;
+  await notice(page, 'This page uses node-').waitFor();
+  await expectChoices(page, 2);
+  await cluster.post(2, '/lab/nodes/node-1/start');
+  await expectChoices(page, 3);
+  await cluster.connected(1, 2);
+});
+
 it('counts a node that was down before the page opened', async () => {
   await cluster.post(1, '/lab/nodes/node-3/kill');
   await cluster.connected(1, 1);

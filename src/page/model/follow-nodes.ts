@@ -56,8 +56,8 @@ export function follow(url: string, events = streamOf(url), via?: string): void 
   feed.open(events);
 }
 
-/** Follows a node through another one than before. Its last known state stays until the next snapshot. */
-export function refollow(oldUrl: string, url: string, events: NodeEvents, via: string): void {
+/** Follows a node at another address than before. Its last known state stays until the next snapshot. */
+export function refollow(oldUrl: string, url: string, events: NodeEvents, via?: string): void {
   batch(() => {
     const state = stopFeed(oldUrl);
     const wasCutOff = states.value.get(state.via ?? '')?.link === 'down';

@@ -86,6 +86,10 @@ export function watchLab(): void {
     void labChanges.value;
     untracked(() => void readLab());
   });
+  const downCount = computed(() => nodes.value.filter(({ link }) => link === 'down').length);
+  effect(() => {
+    if (downCount.value > 0) untracked(() => void reachOthers());
+  });
 }
 
 export const runningNodes = (): LabNode[] => labNodes.peek().filter(({ state }) => state === 'running');
@@ -136,9 +140,9 @@ const reachOthers = rereader(async () => {
   const state = lab.peek();
   if (state === undefined || state.nodeId !== home.peek()?.nodeId) return {};
   try {
-    const isComplete = await reachNodes(state);
+    const outcome = await reachNodes(state);
     nodesProblem.value = '';
-    return isComplete ? {} : RETRY;
+    return outcome;
   } catch (error) {
     if (isRefusal(error) && error.code === 'other-lab') nodesProblem.value = reasonOf(error);
     return RETRY;

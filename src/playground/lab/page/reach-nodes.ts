@@ -1,19 +1,26 @@
 // Finds the address at which this browser reaches each node of the lab. A direct connection is better, because that
 // node can replace the home node. The home node forwards the requests to all others: to added nodes, which the page's
 // Content-Security-Policy does not name, and to every node behind a forwarded port or a proxy.
+//
+// No choice is final. While the page does not hear a node directly, it keeps trying the node's own address. It uses
+// that address if the node responds there, and otherwise the home node, if that one reaches the node.
 import { computed, signal, type ReadonlySignal } from '@preact/signals';
 import type { LabView, ListedNode } from '../../../client/answers.js';
 import { isInsideLab, relayUrl } from '../../../client/lab/lab-calls.js';
 import { CAN_NODES_FORWARD } from '../../../page/model/capabilities.js';
 import { follow, refollow, unfollow } from '../../../page/model/follow-nodes.js';
-import { homeUrl, nodes as followed } from '../../../page/model/network.js';
+import { home, homeUrl, nodes as followed, type NodeState } from '../../../page/model/network.js';
 import { servingUrl, states } from '../../../page/model/node-states.js';
 import { keepParts } from '../../../page/model/parts.js';
+import type { Outcome } from '../../../page/model/rereader.js';
 import { request } from '../../../page/model/rest.js';
-import type { NodeEvents } from '../../../page/streams/streams.js';
+import { streamOf, type NodeEvents } from '../../../page/streams/streams.js';
 import { CombinedStream } from './combined-stream.js';
 
 const TIMEOUT_MS = 3_000;
+const RETRY_MS = 2_000;
+/** While the page hears all nodes. Behind a forwarded port, their own addresses may never respond. */
+const SLOW_RETRY_MS = 10_000;
 
 interface Reached {
   readonly nodeId: string;
@@ -32,6 +39,8 @@ export const silentIds: ReadonlySignal<readonly string[]> = ownSilentIds;
 
 /** By the URL of each node that has been the home node. */
 const combinedStreams = new Map<string, CombinedStream>();
+/** The latest result of `GET /lab/nodes`, so that the page can try the nodes' own addresses without the home node. */
+let listed: readonly ListedNode[] = [];
 let hasLooked = false;
 
 /** Reports whether each node has either responded to this page or been found to be down. */
@@ -40,17 +49,36 @@ export function hasLookedForNodes(): boolean {
 }
 
 /**
- * Follows the nodes that the page does not follow yet.
+ * Looks for a way to each node that the page does not hear, and for a better way to those that it hears indirectly.
  * @param lab the state of the home node's lab.
- * @returns whether the page now follows all nodes.
+ * @returns when to look again, if at all.
  * @throws MinichainError
  */
-export async function reachNodes(lab: LabView): Promise<boolean> {
-  const isComplete = (): boolean => lab.nodes.every((url) => reached.peek().has(url));
-  if (!isComplete()) await followMissing(lab);
+export async function reachNodes(lab: LabView): Promise<Outcome> {
+  const sought = (): string[] => lab.nodes.filter((url) => isSought(url, lab));
+  if (sought().length > 0) await seek(lab);
   else if (silentIds.peek().length > 0) ownSilentIds.value = [];
   hasLooked = true;
-  return isComplete();
+  if (sought().length === 0) return {};
+  return { againMs: sought().every(isHeard) ? SLOW_RETRY_MS : RETRY_MS };
+}
+
+function stateOf(listedUrl: string): NodeState | undefined {
+  return states.peek().get(reached.peek().get(listedUrl)?.url ?? '');
+}
+
+function isHeard(listedUrl: string): boolean {
+  const state = stateOf(listedUrl);
+  return state !== undefined && state.link !== 'down';
+}
+
+/** Reports whether the page has no way to this node, or may find a better one. */
+function isSought(listedUrl: string, lab: LabView): boolean {
+  const state = stateOf(listedUrl);
+  if (state === undefined) return true;
+  if (!CAN_NODES_FORWARD || isPinned(state.url)) return false;
+  if (state.via === undefined) return state.link === 'down';
+  return listed.some((node) => node.url === listedUrl && directUrlOf(node, lab) !== undefined);
 }
 
 /** Stops following the added nodes that the cluster no longer has, or that have ended with Compose's lab. */
@@ -59,73 +87,87 @@ export function forgetEndedNodes({ cluster, isLabDown, nodes }: LabView): void {
   const isListed = (listedUrl: string, id: string): boolean =>
     cluster?.nodes.some(({ nodeId }) => nodeId === id) ?? nodes.includes(listedUrl);
   const ended = [...reached.peek()].flatMap(([listedUrl, node]) =>
-    !isListed(listedUrl, node.nodeId) && mayEnd(node.url) ? node : [],
+    !isListed(listedUrl, node.nodeId) && !isPinned(node.url) ? node : [],
   );
   if (ended.length === 0) return;
   reached.value = new Map([...reached.peek()].filter(([, node]) => !ended.includes(node)));
   for (const { url } of ended) unfollow(url);
 }
 
-function mayEnd(url: string): boolean {
-  return url !== homeUrl() && url !== servingUrl();
+/** The page always follows these two nodes, and at these addresses. */
+function isPinned(url: string): boolean {
+  return url === homeUrl() || url === servingUrl();
 }
 
 /** Makes the home node forward to the nodes that an earlier home node has forwarded to. */
 export function forwardThroughHome(): void {
-  for (const [listedUrl, { nodeId, url: oldUrl }] of reached.peek()) {
-    const via = states.peek().get(oldUrl)?.via;
-    if (via === undefined || via === homeUrl()) continue;
-    const url = relayUrl(homeUrl(), nodeId);
-    refollow(oldUrl, url, combinedEventsOf(listedUrl), homeUrl());
-    remember(listedUrl, { nodeId, url });
+  for (const [listedUrl, { nodeId }] of reached.peek()) {
+    const via = stateOf(listedUrl)?.via;
+    if (via !== undefined && via !== homeUrl()) followThroughHome(listedUrl, nodeId);
   }
 }
 
-async function followMissing(lab: LabView): Promise<void> {
+async function seek(lab: LabView): Promise<void> {
   const askedUrl = homeUrl();
-  const { nodes } = await request(askedUrl, 'GET /lab/nodes', {});
-  const own = nodes.find(({ nodeId }) => nodeId === lab.nodeId);
+  const isHomeUp = (): boolean => homeUrl() === askedUrl && home.peek()?.link !== 'down';
+  if (isHomeUp()) listed = (await request(askedUrl, 'GET /lab/nodes', {})).nodes;
+  const own = listed.find(({ nodeId }) => nodeId === lab.nodeId);
   if (own !== undefined) remember(own.url, { nodeId: lab.nodeId, url: askedUrl });
   // The list may have grown since `lab` was read, which does not say whether the newest nodes are added ones.
-  const open = nodes.filter(({ url }) => lab.nodes.includes(url) && !reached.peek().has(url));
-  await Promise.all(open.map((node) => followDirectly(node, directUrlOf(node, askedUrl, lab))));
-  for (const node of open) if (!reached.peek().has(node.url)) followThroughHome(node, own);
-  ownSilentIds.value = open.flatMap(({ url, nodeId }) => (reached.peek().has(url) ? [] : (nodeId ?? [])));
+  const sought = listed.filter(({ url }) => lab.nodes.includes(url) && isSought(url, lab));
+  const areDirect = await Promise.all(sought.map((node) => tryDirectly(node, lab)));
+  // A node inside the tab cannot forward requests.
+  const rest = CAN_NODES_FORWARD && isHomeUp() ? sought.filter((_, i) => !areDirect[i]) : [];
+  for (const { url, nodeId, problem } of rest) {
+    if (nodeId === null || problem !== null || stateOf(url)?.via !== undefined || !isSought(url, lab)) continue;
+    // With only one address, the combined stream serves for the home node too, which saves one of its streams.
+    if (states.peek().size === 1 && own !== undefined) follow(homeUrl(), combinedEventsOf(own.url));
+    followThroughHome(url, nodeId);
+  }
+  ownSilentIds.value = sought.flatMap(({ url, nodeId }) => (reached.peek().has(url) ? [] : (nodeId ?? [])));
 }
 
 /** Returns the address at which the browser may reach the node without the home node. */
-function directUrlOf(node: ListedNode, askedUrl: string, lab: LabView): string | undefined {
+function directUrlOf(node: ListedNode, lab: LabView): string | undefined {
   // The other nodes do not accept requests from an added node's page either.
   const involvesAdded = lab.cluster?.nodes.some(
     ({ nodeId, url, isAdded }) => isAdded === true && (url === node.url || nodeId === lab.nodeId),
   );
   if (CAN_NODES_FORWARD && involvesAdded === true) return undefined;
-  if (isInsideLab(askedUrl, lab)) return node.url;
+  if (isInsideLab(homeUrl(), lab)) return node.url;
   const { publicUrls = [] } = lab;
   // A public URL may be out of date, so only the node's key shows who answers there.
-  if (node.key === null || !isInsideLab(askedUrl, { ...lab, nodes: publicUrls })) return undefined;
-  return publicUrls[lab.nodes.indexOf(node.url)]?.replace('//localhost:', `//${new URL(askedUrl).hostname}:`);
+  if (node.key === null || !isInsideLab(homeUrl(), { ...lab, nodes: publicUrls })) return undefined;
+  return publicUrls[lab.nodes.indexOf(node.url)]?.replace('//localhost:', `//${new URL(homeUrl()).hostname}:`);
 }
 
-async function followDirectly({ url: listedUrl, key }: ListedNode, url: string | undefined): Promise<void> {
-  if (url === undefined) return;
+/** Follows the node at its own address if it responds there, and reports whether it does. */
+async function tryDirectly(node: ListedNode, lab: LabView): Promise<boolean> {
+  const url = directUrlOf(node, lab);
+  if (url === undefined) return false;
   const status = await request(url, 'GET /status', {}, { timeoutMs: TIMEOUT_MS }).catch(() => undefined);
   // Behind a forwarded port, the address may belong to a node on the browser's own machine.
-  if (status === undefined || (key !== null && status.key !== key)) return;
+  if (status === undefined || (node.key !== null && status.key !== node.key)) return false;
+  const before = stateOf(node.url);
+  // The node's feed reconnects by itself.
+  if (before !== undefined && before.via === undefined) return true;
   const { origin } = new URL(url);
-  remember(listedUrl, { nodeId: status.nodeId, url: origin });
-  follow(origin);
+  followAt(node.url, { nodeId: status.nodeId, url: origin }, streamOf(origin));
+  // Unlike the combined stream, the home node's own stream can be resumed.
+  if (before !== undefined && [...states.peek().values()].every(({ via }) => via === undefined)) follow(homeUrl());
   void keepParts();
+  return true;
 }
 
-function followThroughHome({ url: listedUrl, nodeId, problem }: ListedNode, own: ListedNode | undefined): void {
-  // A node inside the tab cannot forward requests, so a slow node is tried again directly.
-  if (!CAN_NODES_FORWARD || nodeId === null || problem !== null) return;
-  // With only one address, the combined stream serves for the home node too, which saves one of its streams.
-  if (states.peek().size === 1 && own !== undefined) follow(homeUrl(), combinedEventsOf(own.url));
-  const url = relayUrl(homeUrl(), nodeId);
-  remember(listedUrl, { nodeId, url });
-  follow(url, combinedEventsOf(listedUrl), homeUrl());
+function followThroughHome(listedUrl: string, nodeId: string): void {
+  followAt(listedUrl, { nodeId, url: relayUrl(homeUrl(), nodeId) }, combinedEventsOf(listedUrl), homeUrl());
+}
+
+function followAt(listedUrl: string, node: Reached, events: NodeEvents, via?: string): void {
+  const before = stateOf(listedUrl);
+  remember(listedUrl, node);
+  if (before === undefined) follow(node.url, events, via);
+  else refollow(before.url, node.url, events, via);
 }
 
 function combinedEventsOf(listedUrl: string): NodeEvents {
