@@ -10,6 +10,7 @@ import {
   recordReorg,
   reorgs,
   featuredReorg,
+  retireReorgs,
   setReorgs,
 } from './reorgs.js';
 import type { Reorg, TipEvent } from './wire.js';
@@ -61,6 +62,16 @@ describe('reorganisation records', () => {
     expect(featuredReorg.value).toMatchObject({ nodeIds: ['node-1'], depth: 5 });
     follow('node-2', moved('c9 > d9', 90_000, 'g8'));
     expect(featuredReorg.value).toMatchObject({ nodeIds: ['node-2'], atMs: 90_000 });
+  });
+
+  it('features the end of the latest split, and not an equally deep tie during or after it', () => {
+    follow('node-3', moved('c3 > b4', 1_000, 'b2'));
+    follow('node-1', moved('a2 > b4', 2_000, 'g1'));
+    follow('node-2', moved('d5 > e6', 6_000, 'b4'));
+    expect(featuredReorg.value).toMatchObject({ nodeIds: ['node-1'] });
+    retireReorgs();
+    follow('node-3', moved('f7 > e8', 9_000, 'e6'));
+    expect(featuredReorg.value, 'after another split').toMatchObject({ nodeIds: ['node-3'] });
   });
 
   it('includes blocks that the node connects immediately, but not its own or later blocks', () => {

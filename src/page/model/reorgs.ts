@@ -51,22 +51,27 @@ const TOGETHER_MS = 30_000;
 /** The time of the latest reorganisation that is no longer news. */
 const staleUntilMs = signal(-Infinity);
 
-/** Clears the news line, and keeps the reorganisations so far from returning to it with a later, shallower one. */
-export function dropOldNews(): void {
+/** Keeps the reorganisations so far from being featured in place of a later, shallower one. */
+export function retireReorgs(): void {
   staleUntilMs.value = Math.max(...reorgs.peek().map(({ atMs }) => atMs));
+}
+
+/** Clears the news line, and keeps the reorganisations so far from returning to it. */
+export function dropOldNews(): void {
+  retireReorgs();
   endNews();
 }
 
 /**
- * The reorganisation to show. It is the deepest recent one rather than the newest, because a deep reorganisation is
- * often followed by others that undo only a single block.
+ * The reorganisation to show. It is the deepest recent one rather than the newest, because the end of a split is often
+ * followed by ties that undo only a single block. Among equally deep ones, the split has the lowest fork point.
  */
 export const featuredReorg = computed(() => {
   const fresh = reorgs.value.filter(({ atMs }) => atMs > staleUntilMs.value);
   const [newest] = fresh;
   if (newest === undefined) return undefined;
   const latest = fresh.filter(({ atMs }) => newest.atMs - atMs < TOGETHER_MS);
-  return latest.reduce((deepest, record) => (record.depth > deepest.depth ? record : deepest));
+  return latest.toSorted((a, b) => b.depth - a.depth || a.fork.height - b.fork.height)[0];
 });
 
 export function recordReorg(nodeId: string, { tip, previous, atMs }: TipEvent, reorg: Reorg): ReorgRecord {
