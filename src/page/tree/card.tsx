@@ -6,6 +6,7 @@ import { excerpt } from '../model/printable.js';
 import { lookOf } from '../ui/hash-chip.jsx';
 import { grid, isNarrow } from './camera.js';
 import { cardText, hasCoins, rewardOfBlock } from './card-texts.js';
+import { fit, fitPayment, type Fits } from './fit-text.js';
 import type { TreeBlock } from '../model/tree-block.js';
 
 /** The middle of each row, in pixels from the centre of the card. With coins, the rows make room for the reward. */
@@ -29,7 +30,7 @@ export function CardFace({ block }: { readonly block: TreeBlock }): JSX.Element 
   const rest = more > 0 ? `+${more}` : '';
   const miner = block.miner === '' ? '' : t('tree.by', { miner: excerpt(minerName(block.miner), MAX_NAME_CHARS) });
   const textWidth = 2 * half - widthOf(rest && `  ${rest}`, textPx);
-  const line = fit(text, textPx, textWidth);
+  const line = (kind === 'payment' ? fitPayment : fit)(text, fitsIn(textWidth, textPx));
   return (
     <g class="face" aria-hidden="true">
       <text class="height" x={-half} y={rows.value.title} style={{ fontSize: HEIGHT_PX }}>
@@ -37,12 +38,12 @@ export function CardFace({ block }: { readonly block: TreeBlock }): JSX.Element 
       </text>
       {block.height > 0 && (
         <text class="about" x={half} y={rows.value.title} text-anchor="end" style={{ fontSize: MINER_PX }}>
-          {fit(miner, MINER_PX, 2 * half - widthOf(`${block.height}00`, HEIGHT_PX))}
+          {fit(miner, fitsIn(2 * half - widthOf(`${block.height}00`, HEIGHT_PX), MINER_PX))}
         </text>
       )}
       {reward !== undefined && (
         <text class="reward" x={-half} y={REWARD_ROW[text === '' ? 'alone' : 'aboveText']} style={{ fontSize: textPx }}>
-          {fit(reward.line, textPx, 2 * half)}
+          {fit(reward.line, fitsIn(2 * half, textPx))}
         </text>
       )}
       {kind === 'payment' && (
@@ -120,7 +121,6 @@ export function describeCard(block: TreeBlock): string {
 }
 
 const ruler = document.createElement('canvas').getContext('2d');
-const characters = new Intl.Segmenter();
 let fontFamily: string | undefined;
 
 function widthOf(text: string, sizePx: number): number {
@@ -130,14 +130,6 @@ function widthOf(text: string, sizePx: number): number {
   return ruler.measureText(text).width;
 }
 
-/** Shortens a text to a width in pixels, because SVG has no `text-overflow`. */
-function fit(text: string, sizePx: number, width: number): string {
-  if (widthOf(text, sizePx) <= width) return text;
-  let start = '';
-  for (const { segment } of characters.segment(text)) {
-    if (widthOf(`${start}${segment}…`, sizePx) > width) break;
-    start += segment;
-  }
-  // A shortened key ends with an ellipsis of its own.
-  return `${start.trimEnd().replace(/…$/, '')}…`;
+function fitsIn(width: number, sizePx: number): Fits {
+  return (text) => widthOf(text, sizePx) <= width;
 }
