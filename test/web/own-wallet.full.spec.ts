@@ -94,7 +94,7 @@ it('makes a wallet that earns, pays and receives, and whose secret stays in the 
   const lines = (): Promise<string[]> => page.locator('.mempool li').allInnerTexts();
   await expect
     .poll(async () => (await lines()).map((line) => line.replaceAll(/\s+/g, ' ')), POLL)
-    .toEqual(['./ada → bob 5 fee 0.02', './ada → carol 1 fee 0.50 ↳ waits for its parent']);
+    .toEqual(['./ada → bob 5 fee 0.02 (0.09 per kB)', './ada → carol 1 fee 0.50 (2.36 per kB) ↳ waits for its parent']);
 
   await submit(page, { From: 'alice', To: 'Ada', Amount: '7' });
   await result(page, 'Ada is a practice wallet, from which anybody can spend. For your own wallet, write ./ada');

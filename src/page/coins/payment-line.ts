@@ -1,5 +1,6 @@
 import type { TransactionView } from '../../client/answers.js';
 import { partiesOf } from '../../client/payments/decoded-payment.js';
+import { paymentBytes } from '../../common/chain-words/payment-size.js';
 import { amountText } from '../model/amount.js';
 import { rewardAt, type CoinRules } from '../../consensus/coins/money.js';
 import type { Payment } from '../../consensus/coins/payment.js';
@@ -19,9 +20,13 @@ export function lineOf(payment: Parties | Payment): string {
   return `${nameOf(payer)} → ${t('payment.toSelf')} ${amountText(cents)}`;
 }
 
-/** Returns a text such as "fee 0.01", unless the node does not know the fee. */
-export function feeOf({ feeCents }: Pick<TransactionView, 'feeCents'>): string | undefined {
-  return typeof feeCents === 'number' ? t('mempool.fee', { amount: amountText(feeCents) }) : undefined;
+/** Returns a text such as "fee 0.01 (0.05 per kB)", unless the node does not know the fee. */
+export function feeOf(payment: Parties & Pick<TransactionView, 'feeCents' | 'inputs'>): string | undefined {
+  const { feeCents } = payment;
+  if (typeof feeCents !== 'number') return undefined;
+  // Fees per single byte would be fractions of a cent.
+  const rate = amountText(Math.round((1_000 * feeCents) / paymentBytes(payment)));
+  return t('mempool.fee', { amount: amountText(feeCents), rate });
 }
 
 /** If a wallet pays only itself, every output returns to it. Wallets put the change last. */
