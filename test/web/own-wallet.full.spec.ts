@@ -10,7 +10,7 @@ import { openBrowser, visit } from './browser.js';
 import { button } from './lab-controls.js';
 import { Tab } from './tab.js';
 import { startThreeNodes, type ThreeNodes } from './three-nodes.js';
-import { expectBalances, expectPending, OPTIONS, POLL, result, row, submit } from './wallets.js';
+import { expectBalances, expectPending, field, OPTIONS, POLL, result, row, submit } from './wallets.js';
 
 let browser: Browser;
 let network: ThreeNodes;
@@ -124,6 +124,34 @@ it('makes a wallet that earns, pays and receives, and whose secret stays in the 
   const traffic = sent.join('\n');
   expect(traffic).toContain(walletKeyOf(publicText));
   expect(spellingsOf(secretText).filter((spelling) => traffic.includes(spelling))).toEqual([]);
+  expect(faults).toEqual([]);
+  await page.context().close();
+});
+
+it('leads from a key to the form on a phone, and cuts off neither a name nor a button', async () => {
+  const { page, faults } = await visit(browser, network.nodes[0], {
+    ...OPTIONS,
+    viewport: { width: 360, height: 640 },
+  });
+  const isCutOff = (element: Element): boolean => element.scrollWidth > element.clientWidth;
+  await field(page, 'From').fill('node-3');
+  expect(await field(page, 'From').evaluate(isCutOff)).toBe(false);
+  await button(page, 'Post an entry').click();
+  await button(page, 'Cheat').click();
+  await page.locator('.cheat').waitFor();
+
+  const name = 'w'.repeat(24);
+  await makeWallet(page, name);
+  await button(page, 'Forget…').click();
+  await button(page, `Forget ./${name}`).waitFor();
+  expect(await page.locator('.keys li').evaluate(isCutOff)).toBe(false);
+
+  await button(page, 'Pay or mine with it').click();
+  await page.locator('.pay-form:focus').waitFor();
+  const { y, height } = (await page.locator('.pay-form').boundingBox())!;
+  expect(y).toBeGreaterThanOrEqual(0);
+  expect(y + height).toBeLessThanOrEqual(640);
+  expect(await field(page, 'From').inputValue()).toBe(`./${name}`);
   expect(faults).toEqual([]);
   await page.context().close();
 });

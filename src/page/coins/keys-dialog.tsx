@@ -7,7 +7,7 @@ import { t } from '../model/format.js';
 import { saveFile } from '../ui/download-link.jsx';
 import { makeWallet, MAX_LABEL_CHARS, openWallet, type KeyOutcome } from './key-actions.js';
 import { forgetKey, ownWalletOf, ownWallets, storeKey, type LabelledKey, type OwnWallet } from './own-wallets.js';
-import { edit } from './pay-form-state.js';
+import { payFrom } from './pay-form-state.js';
 import './keys-dialog.css';
 
 /** Kept outside the components, so that a change of chain does not take away a key that is still to be saved. */
@@ -159,8 +159,8 @@ function Key({ wallet, onUse }: ListProps & { readonly wallet: OwnWallet }): JSX
   const [isAsking, setIsAsking] = useState(false);
   const isNew = outcome.value?.kind === 'made' && outcome.value.key === key;
   const use = (): void => {
-    edit('from', name);
     onUse?.();
+    payFrom(name);
   };
   const store = (): void => {
     if (!storeKey(wallet)) report({ kind: 'error', text: t('money.keys.cannotStore') });

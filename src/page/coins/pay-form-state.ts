@@ -4,8 +4,9 @@ import { DEFAULT_FEE_CENTS } from '../../client/payments/payments.js';
 import { amountText } from '../model/amount.js';
 import { chainChanges } from '../model/changes.js';
 import { type NodeState } from '../model/network.js';
+import { plug } from '../model/plug.js';
 import { beginRequest, onOtherChain } from '../ui/chain-note.jsx';
-import { aboutNode } from '../ui/composer.jsx';
+import { aboutNode, chooseForm } from '../ui/composer.jsx';
 import { mine, pay, type Action, type Draft, type Field, type Outcome } from './pay-form-actions.js';
 
 const edits = signal<Partial<Draft>>({});
@@ -22,6 +23,20 @@ export function draft(): Draft {
 export function edit(field: Field, text: string): void {
   edits.value = { ...edits.peek(), [field]: text };
   result.value = undefined;
+}
+
+/** Brings the form into view, with this wallet as the payer. */
+export function payFrom(name: string): void {
+  edit('from', name);
+  chooseForm('payment');
+  plug.peek().closeCheats?.();
+  // Preact renders in a microtask, which those changes have queued first.
+  queueMicrotask(() => {
+    const form = document.querySelector<HTMLElement>('.pay-form');
+    form?.scrollIntoView({ block: 'nearest' });
+    // Not a field, because a phone's keyboard would cover the form.
+    form?.focus();
+  });
 }
 
 export function runningAt(url: string): Action | undefined {

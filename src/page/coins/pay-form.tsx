@@ -65,7 +65,7 @@ function Form(): JSX.Element {
   // The buttons are never `disabled`, which would take the focus from them.
   const isBlocked = !isLive || running() !== undefined;
   return (
-    <form class="pay-form" ref={form} onSubmit={onSubmit} aria-label={t('money.pay.title')}>
+    <form class="pay-form" ref={form} tabIndex={-1} onSubmit={onSubmit} aria-label={t('money.pay.title')}>
       <div class="pay-fields">
         {FIELDS.map((field) => (
           <Input key={field} field={field} />

@@ -27,6 +27,8 @@ interface Plug {
   readonly verdicts: ReadonlySignal<ReadonlyMap<string, readonly Verdict[]>>;
   /** Called when a node's verdicts may have changed. */
   readonly readVerdicts: (url: string, cause: 'snapshot' | 'event') => Promise<void>;
+  /** Closes the panel of the cheats, which takes the place of the form for payments. */
+  readonly closeCheats: () => void;
   /** The rules of the running nodes. Empty while no node has a rule of its own. */
   readonly rules: ReadonlySignal<readonly NodeRules[]>;
   /** The guests who mine for the serving node, by number, with their public names. Undefined without a class. */

@@ -33,6 +33,10 @@ const ShapeNote = lazy('later', async () => (await import('./shape-control.jsx')
 const ownShowsCheats = signal(false);
 export const showsCheats: ReadonlySignal<boolean> = ownShowsCheats;
 
+export function closeCheats(): void {
+  ownShowsCheats.value = false;
+}
+
 /**
  * Block interval while the network is partitioned. It is short because each side has only part of the hash rate and
  * should still find a block soon.
