@@ -12,6 +12,6 @@ const addresses = LESSONS.flatMap((lesson) => lesson.chapters.map((chapter) => a
 describe.each(addresses)('%s ends with a true conclusion or with none', (address) => {
   it.each(FAILURES)('if a write is %s', { timeout }, async (failure) => {
     const failed = await failEachWrite(address, failure);
-    expect(failed.length === 0).toBe(WITHOUT_WRITES.has(address));
+    expect(failed.some((name) => !name.startsWith('0 '))).toBe(!WITHOUT_WRITES.has(address));
   });
 });

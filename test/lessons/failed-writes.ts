@@ -1,4 +1,5 @@
 // Fails each write of a chapter in turn, and checks that the chapter then ends with a true conclusion or with none.
+// No chapter may repeat half a step. Those with a split must also name the branches that the nodes really had.
 import { expect, onTestFinished } from 'vitest';
 import type { Forks } from '../../src/client/answers.js';
 import { BUTTON, QUESTION, Reader } from './reader.js';
@@ -21,7 +22,7 @@ interface Write {
   hasTakenEffect: boolean;
 }
 
-/** A chapter from its set-up to its conclusion, or to its error. At most one of its writes fails. */
+/** A chapter from its set-up to its conclusion, or to its error. At most one of its writes is lost. */
 interface Run {
   step: number;
   readonly writes: Write[];
@@ -44,8 +45,12 @@ const OUTSIDE: Readonly<Record<string, (reader: Reader) => Promise<void>>> = {
 const CLAIMED_LENGTHS: Readonly<Record<string, (ending: string) => number[] | undefined>> = {
   'blocks/winner': () => [1, 1],
   'blocks/cut': (ending) => /found (\d+) blocks?, node-3 found (\d+)/.exec(ending)!.slice(1).map(Number),
-  'blocks/cheating': (ending) =>
-    /branch had (\d+) blocks?, and the other branch had (\d+)/.exec(ending)?.slice(1).map(Number).toReversed(),
+  'blocks/cheating'(ending) {
+    if (ending.includes('The others were faster in the end')) return undefined;
+    const [, eve, others = eve] =
+      /(?:branch had|gave up with) (\d+) blocks?(?:(?:, and the other branch had| against) (\d+))?/.exec(ending)!;
+    return [Number(others), Number(eve)];
+  },
 };
 
 /**
@@ -68,8 +73,9 @@ export async function failEachWrite(address: string, failure: Failure): Promise<
     const name = `${run.step} ${path} ${earlier.filter((write) => write.path === path).length + 1}`;
     const write: Write = { path, step: run.step, atMs: reader.tab.nowMs, hasTakenEffect: false };
     run.writes.push(write);
-    // A later write that is refused stops the chapter just as a lost one does.
-    const fails = run.failed === undefined && !failed.has(name) && (failure !== 'refused' || earlier.length === 0);
+    // A chapter goes on after the refusal of a step's first write. A later one would stop it, as a lost write does.
+    const isDue = failure === 'refused' ? earlier.length === 0 : run.failed === undefined;
+    const fails = isDue && !failed.has(name);
     if (fails) failed.add((run.failed = name));
     if (fails && failure === 'refused')
       return Response.json({ code: 'invalid-request', detail: 'no' }, { status: 400 });
@@ -100,7 +106,7 @@ async function playRun(reader: Reader, run: Run, actOutside?: (reader: Reader) =
       return reader.has(`${BUTTON}, ${QUESTION}, ${OVER}, ${ERROR}`);
     });
     expect(reader.words('.learn, .subject').join()).not.toMatch(BROKEN_TEXT);
-    if (reader.has(QUESTION) && !reader.has(`${QUESTION}:checked`)) await reader.click(QUESTION);
+    if (reader.has(QUESTION) && !reader.has(`${QUESTION}:checked`)) await press(reader, QUESTION);
     const [button] = reader.all(BUTTON);
     if (button === undefined) return;
     if (!reader.has(ERROR)) run.step += 1;
@@ -108,8 +114,14 @@ async function playRun(reader: Reader, run: Run, actOutside?: (reader: Reader) =
     else if (run.writes.some(({ step, hasTakenEffect }) => step === run.step && hasTakenEffect)) {
       run.problems.push('a step that had written could be pressed again');
     }
-    await reader.click(BUTTON);
+    await press(reader, BUTTON);
   }
+}
+
+/** Unlike `reader.click`, this takes no time to look, which would double the duration of these tests. */
+async function press(reader: Reader, selector: string): Promise<void> {
+  reader.all(selector)[0]!.click();
+  await reader.tab.pass(50);
 }
 
 async function checkConclusion(reader: Reader, run: Run, claimed?: (typeof CLAIMED_LENGTHS)[string]): Promise<void> {

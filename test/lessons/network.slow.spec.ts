@@ -60,8 +60,9 @@ async function stopRaceByKill(reader: Reader): Promise<void> {
   await reader.step();
   expect((await reader.lab(1)).mining.mode).toBe('always');
   await reader.tab.post(1, '/lab/nodes/node-5/kill');
-  await reader.tab.until('the chapter misses the node', () => reader.has('.learn .error'));
-  expect(reader.texts('.learn .error')[0]).toMatch(/^node-5 is not running\. This chapter has stopped/);
+  await reader.tab.until('the chapter stops', () => reader.has('.learn .error'));
+  expect(reader.texts('.learn .error')[0]).toContain('in the middle of a step');
+  expect(reader.texts('.learn .late')[0]).toContain('node-5 is not running');
   await reader.tab.until('the race is over', async () => (await reader.lab(1)).mining.mode === 'entries');
 }
 

@@ -92,7 +92,7 @@ let permission: 'unasked' | 'withheld' | 'granted' = 'unasked';
 
 /**
  * Actions, changes of the chain and the tidying up take turns, because neither a write nor a restart of the nodes can
- * be cancelled. So nothing that a run has begun reaches into the next one.
+ * be cancelled. A new run therefore waits for the previous run's writes.
  */
 const turns = taskQueue();
 
@@ -169,7 +169,7 @@ function stop(error: string): void {
 
 /** Stops the chapter, because its step is half done. Doing that step again would falsify the conclusion. */
 function stopHalfway(error: unknown): void {
-  stop(`${troubleOf(chapterState.peek()!.chapter) ?? reasonOf(error)} ${t('learn.halfway')}`);
+  stop(`${reasonOf(error)} ${t('learn.halfway')}`);
 }
 
 /** Reports whether the step awaits its button. Afterwards, the chapter relies on what the reader has chosen. */
@@ -399,10 +399,13 @@ async function enter(at: number, ended: AbortSignal): Promise<void> {
 
 /** Reports whether the nodes confirm the facts. A node that does not respond is waited for. */
 async function confirm(part: Step | Play, ended: AbortSignal): Promise<boolean> {
+  const { chapter } = chapterState.peek()!;
   let misses = 0;
   await waitFor(async () => {
     const answers = await Promise.all((part.facts?.() ?? []).map(async (fact) => fact()));
-    return answers.every(Boolean) || ++misses === FACT_POLLS;
+    if (answers.every(Boolean)) return true;
+    const isIntact = home.peek()?.link === 'live' && troubleOf(chapter) === undefined;
+    return isIntact && ++misses === FACT_POLLS;
   }, ended);
   return misses < FACT_POLLS;
 }

@@ -18,7 +18,12 @@ it('finds a period that was too fast, once its adjustment is there', () => {
 
 it('does not credit a rise to miners that joined during its period', () => {
   expect(fastPeriod(paceOf([1, 100], [2, 267], [2, 356]), 5)).toBeUndefined();
-  expect(fastPeriod(paceOf([1, 100], [1, 267], [2, 712]), 5)).toEqual({ before: 267, after: 712 });
+  expect(fastPeriod(paceOf([1, 100], [1, 267], [2, 712]), 5)).toEqual({ before: 100, after: 712 });
+});
+
+it('counts from the difficulty that the miners met, and ignores a rise that only undoes a fall', () => {
+  expect(fastPeriod(paceOf([1, 100], [1, 267], [2, 712]), 7)).toEqual({ before: 267, after: 712 });
+  expect(fastPeriod(paceOf([8, 400], [1, 133], [2, 356]), 4)).toBeUndefined();
 });
 
 it('does not call blocks too fast that kept the pace, although the difficulty rose', () => {

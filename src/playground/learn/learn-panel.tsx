@@ -357,7 +357,7 @@ function Restart({
   readonly now: ChapterState;
 }): JSX.Element | null {
   if (phase === 'chain-ahead' && chainAhead.value !== undefined) return null;
-  const trouble = phase === 'stopped' ? undefined : troubleOf(chapter);
+  const trouble = troubleOf(chapter);
   if (trouble === undefined && error === '') return null;
   return (
     <div class="late" role="status">

@@ -3,7 +3,7 @@ import { until, type Condition } from './until.js';
 
 /** Returns a step without a button, which lasts while the lesson does `work`. */
 export function watchedStep(
-  shown: Pick<Step, 'text' | 'facts' | 'view' | 'waiting' | 'answersGuess'>,
+  shown: Pick<Step, 'text' | 'view' | 'waiting' | 'answersGuess'>,
   work: (ended: AbortSignal) => Promise<unknown>,
 ): Step {
   return { ...shown, act: work, hasHappened: () => true };

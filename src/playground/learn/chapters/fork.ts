@@ -6,7 +6,7 @@ import { rivals, tied } from '../facts.js';
 import { mineLike } from '../set-up.js';
 import { slowDown } from '../slow-down.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
-import { branchOf, heightOf, isTie, liveNode, liveNodes } from '../world.js';
+import { heightOf, liveNode, liveNodes } from '../world.js';
 
 /** The block interval is about as long as the links' delay, so two competing blocks soon appear. */
 const SECONDS = 2;
@@ -45,14 +45,11 @@ function play(): Play {
           await waitUntil(() => twins(from) !== undefined, ended);
           pair = twins(from);
           await mineLike('off');
-          isUndecided = isTie(await Promise.all(liveNodes().map(branchOf)));
+          isUndecided = await tied(pair![0].hash, pair![1].hash)();
         },
       ),
     ],
-    facts() {
-      const [one, other] = pair!;
-      return [rivals(one.hash, other.hash), ...(isUndecided ? [tied(one.hash, other.hash)] : [])];
-    },
+    facts: () => [rivals(pair![0].hash, pair![1].hash)],
     explain: () => {
       const [one, other] = pair!;
       const [oneMs, otherMs] = [one, other].map(firstMs) as [number, number];

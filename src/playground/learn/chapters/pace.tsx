@@ -15,6 +15,8 @@ import { agree, branchOf, heightOf, liveNode, liveNodes } from '../world.js';
 /** Retarget interval in blocks. It is small enough for a class to see two adjustments in a minute. */
 const INTERVAL = 8;
 const SPACING = 2;
+/** Far more than a run needs, so that the blocks from the doubling are among them. */
+const MAX_BLOCKS = 500;
 
 export const pace: Chapter = {
   mining: 'off',
@@ -30,7 +32,10 @@ function play(): Play {
   let period: Period | undefined;
   const doubled = signal<PaceMark | undefined>(undefined);
   const readPeriod = async (): Promise<Period | undefined> =>
-    fastPeriod(await request(homeUrl(), 'GET /chain/pace', { query: {} }), doubled.peek()!.afterHeight);
+    fastPeriod(
+      await request(homeUrl(), 'GET /chain/pace', { query: { blocks: MAX_BLOCKS } }),
+      doubled.peek()!.afterHeight,
+    );
   const height = (): number => Math.max(0, ...liveNodes().map(heightOf));
   return {
     steps: [
@@ -77,12 +82,12 @@ function play(): Play {
         doubled.value = { afterHeight: await readHeight(), label: t('learn.pace.doubled') };
       }),
       watchedStep({ text: () => t('learn.pace.join'), waiting: () => t('learn.pace.waiting') }, async (ended) => {
-        await waitUntil(async () => (await readPeriod()) !== undefined, ended);
+        await waitUntil(async () => (period = await readPeriod()) !== undefined, ended);
         // Further blocks would push the mark out of the chart while the reader studies it.
         await stopMining(ended);
       }),
     ],
-    facts: () => [async () => (period = await readPeriod()) !== undefined],
+    facts: () => [async () => (await readPeriod())?.after === period?.after],
     explain: () => [
       t('learn.pace.faster', { seconds: SPACING }),
       t('learn.pace.harder', { blocks: INTERVAL, ...period }),

@@ -74,7 +74,7 @@ export class StaleRun {
   #untilLimit(from: number, rests: readonly Rest[], ended: AbortSignal): Promise<void> {
     const beganMs = Date.now();
     const isOver = (): boolean => {
-      // Only the count goes on in a hidden tab.
+      // A hidden tab receives no blocks, so use the polled count too.
       const heard = blocks.all().filter(({ height }) => height >= from).length;
       const found = Math.max(heard, this.tally.found);
       this.progress.value = found;

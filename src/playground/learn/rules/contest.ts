@@ -107,6 +107,7 @@ export class Contest {
       const data = t('rules.entry', { n: heightOf(miner) * LARGE_BLOCK.length + place });
       await send(miner.url, 'POST /blocks', { body: { data } });
     }
+    ended.throwIfAborted();
     await mineAt(miner);
     const mined = await branchOf(miner);
     if (side === 'large') this.largeBlocks.push(mined.tip);

@@ -87,8 +87,10 @@ function play(): Play {
     return [...waiting, ...blocks.flatMap(({ payments }) => payments)].some(({ id }) => id === signed.value?.id);
   };
 
-  const letOthersPay = async (): Promise<void> => {
+  const letOthersPay = async (ended: AbortSignal): Promise<void> => {
     const { held } = await handOut(node, [...OTHERS.flatMap(inputsOf), PURSE]);
+    // Mining the funds takes a while, and another tab's lesson may own the lab by now.
+    ended.throwIfAborted();
     await arrange(setMining({ maxPayments: ROOM, nodes: 'all' }));
     queuedAt = (await branchOf(node)).height;
     for (const { from, to, amountCents, inputs } of OTHERS) {

@@ -56,11 +56,6 @@ function play(): Play {
     if (missing > 0) await mineTo(node, alice, missing);
     newest.value = await newestRewards(node);
   };
-  const mineNext = async (): Promise<number> => {
-    const next = (await branchOf(node)).height + 1;
-    await mineUpTo(next);
-    return next;
-  };
   const payBob = async (expected: string): Promise<void> => {
     const label = t('money.source.attempt', { reward: reward.height, height: (await branchOf(node)).height + 1 });
     const attempt = await askEveryNode(label, toBob);
@@ -90,7 +85,8 @@ function play(): Play {
     button: t('money.source.mine'),
     async act() {
       rules = await rulesAt(node);
-      const next = await mineNext();
+      const next = (await branchOf(node)).height + 1;
+      await mineUpTo(next);
       // The wallet may hold older outputs, and the block may pay it in other ways too.
       const output = (await balanceAt(node, alice)).outputs.find((one) => one.isReward && (one.height ?? 0) >= next);
       if (output?.height == null) throw new Error(t('money.paying.tooLittle'));
@@ -137,7 +133,7 @@ function play(): Play {
     text: () => t('money.source.accepted'),
     button: t('money.paying.confirm'),
     async act() {
-      await mineNext();
+      await mineUpTo((await branchOf(node)).height + 1);
       findHalving();
     },
     ...spread,

@@ -57,6 +57,7 @@ function play(): Play {
         async act(ended) {
           coins = (await handOut(keeper, [{ name: 'alice', amountCents: COINS_CENTS }])).held;
           await until(() => isInStep(keeper), ended, SPREAD_TIMEOUT_MS);
+          ended.throwIfAborted();
           await contest.limit(liveNodes());
           stage.value = 'limited';
         },
