@@ -1,4 +1,4 @@
-import { beforeEach, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
 import '../../common/english.js';
 import type { KnownBlock } from './block-store.js';
 import { news } from './news.js';
@@ -10,7 +10,7 @@ import {
   recordReorg,
   reorgs,
   featuredReorg,
-  retireReorgs,
+  noteSplit,
   setReorgs,
 } from './reorgs.js';
 import type { Reorg, TipEvent } from './wire.js';
@@ -65,13 +65,21 @@ describe('reorganisation records', () => {
   });
 
   it('features the end of the latest split, and not an equally deep tie during or after it', () => {
+    using now = vi.spyOn(Date, 'now');
+    noteSplit(true);
     follow('node-3', moved('c3 > b4', 1_000, 'b2'));
     follow('node-1', moved('a2 > b4', 2_000, 'g1'));
+    now.mockReturnValue(2_000);
+    noteSplit(false);
     follow('node-2', moved('d5 > e6', 6_000, 'b4'));
     expect(featuredReorg.value).toMatchObject({ nodeIds: ['node-1'] });
-    retireReorgs();
+    noteSplit(true);
     follow('node-3', moved('f7 > e8', 9_000, 'e6'));
     expect(featuredReorg.value, 'after another split').toMatchObject({ nodeIds: ['node-3'] });
+    noteSplit(false);
+    follow('node-1', moved('g9 > h10', 60_000, 'e8'));
+    follow('node-2', moved('i11 > j12', 70_000, 'h10'));
+    expect(featuredReorg.value, 'long after a split').toMatchObject({ nodeIds: ['node-2'] });
   });
 
   it('includes blocks that the node connects immediately, but not its own or later blocks', () => {

@@ -51,9 +51,18 @@ const TOGETHER_MS = 30_000;
 /** The time of the latest reorganisation that is no longer news. */
 const staleUntilMs = signal(-Infinity);
 
+/** When the latest split ended. It is Infinity during a split. */
+const splitUntilMs = signal(-Infinity);
+
 /** Keeps the reorganisations so far from being featured in place of a later, shallower one. */
-export function retireReorgs(): void {
+function retireReorgs(): void {
   staleUntilMs.value = Math.max(...reorgs.peek().map(({ atMs }) => atMs));
+}
+
+/** The reader of a new split waits for the reorganisation that ends it, so earlier ones are retired. */
+export function noteSplit(isSplit: boolean): void {
+  if (isSplit) retireReorgs();
+  splitUntilMs.value = isSplit ? Infinity : Math.min(splitUntilMs.peek(), Date.now());
 }
 
 /** Clears the news line, and keeps the reorganisations so far from returning to it. */
@@ -64,14 +73,15 @@ export function dropOldNews(): void {
 
 /**
  * The reorganisation to show. It is the deepest recent one rather than the newest, because the end of a split is often
- * followed by ties that undo only a single block. Among equally deep ones, the split has the lowest fork point.
+ * followed by ties that undo only a single block. Among equally deep ones, a recent split's has the lowest fork point.
  */
 export const featuredReorg = computed(() => {
   const fresh = reorgs.value.filter(({ atMs }) => atMs > staleUntilMs.value);
   const [newest] = fresh;
   if (newest === undefined) return undefined;
   const latest = fresh.filter(({ atMs }) => newest.atMs - atMs < TOGETHER_MS);
-  return latest.toSorted((a, b) => b.depth - a.depth || a.fork.height - b.fork.height)[0];
+  const followsSplit = newest.atMs - splitUntilMs.value < TOGETHER_MS;
+  return latest.toSorted((a, b) => b.depth - a.depth || (followsSplit ? a.fork.height - b.fork.height : 0))[0];
 });
 
 export function recordReorg(nodeId: string, { tip, previous, atMs }: TipEvent, reorg: Reorg): ReorgRecord {

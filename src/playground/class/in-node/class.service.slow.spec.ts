@@ -143,6 +143,20 @@ it('removing a guest turns approval on at once, and hiding a name does not', () 
   expect(join().state).toBe('waiting');
 });
 
+it('turning approval off shows no waiting name after a removal, even after a restart', async () => {
+  const admitAll = (): Guest['state'] => {
+    const guest = join();
+    room.set({ approvesNames: false });
+    return guest.state;
+  };
+  room.set({ approvesNames: true });
+  expect(admitAll()).toBe('here');
+  room.change(join().number, { state: 'removed' });
+  expect(admitAll()).toBe('hidden');
+  await restart();
+  expect(admitAll()).toBe('hidden');
+});
+
 it('a lesson that was ended leaves no settings to the next class on its chain', async () => {
   vi.spyOn(node.app.get(ClusterControls), 'endCluster').mockResolvedValue();
   room.change(join().number, { state: 'removed' });

@@ -64,6 +64,8 @@ export class ClassService implements Service {
   #approvesNames: boolean;
   /** Whether the teacher has hidden or removed a name since the node started. */
   #hasRejectedName = false;
+  /** Whether the node started with approval on. It no longer knows whether a rejected name was the reason. */
+  readonly #beganWithApproval: boolean;
   #isAddressGone = false;
   #addressWatch: Timer | undefined;
   /**
@@ -90,6 +92,7 @@ export class ClassService implements Service {
     this.#storedMode = openStoredText(database, 'class_mode');
     // A damaged value must not let a rejected name in.
     this.#approvesNames = (this.#storedApproval.load() ?? 'false') !== 'false';
+    this.#beganWithApproval = this.#approvesNames;
     this.code = (config.class.code ?? newRoomCode((count) => random.bytes(count))).toUpperCase();
     this.#guests = new Guests(config.class.maxGuests, clock, random, ({ miner }) => {
       if (miner !== undefined) desk.leave(miner);
@@ -253,7 +256,9 @@ export class ClassService implements Service {
     if (isOpen !== undefined) this.#isOpen = isOpen;
     if (approvesNames !== undefined) this.#approvesNames = approvesNames;
     if (approvesNames === false) {
-      for (const guest of this.#guests.all) if (guest.state === 'waiting') this.#setState(guest, 'here');
+      // A rejected name may be among those that are waiting.
+      const state = this.#hasRejectedName || this.#beganWithApproval ? 'hidden' : 'here';
+      for (const guest of this.#guests.all) if (guest.state === 'waiting') this.#setState(guest, state);
     }
     if (mode !== undefined && mode !== this.desk.mode) {
       this.desk.mode = mode;

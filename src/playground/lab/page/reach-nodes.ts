@@ -77,6 +77,8 @@ function isSought(listedUrl: string, lab: LabView): boolean {
   const state = stateOf(listedUrl);
   if (state === undefined) return true;
   if (!CAN_NODES_FORWARD || isPinned(state.url)) return false;
+  // When the node runs again, the lab changes, and the page looks again.
+  if (lab.cluster?.nodes.some((node) => node.nodeId === state.nodeId && node.state !== 'running')) return false;
   if (state.via === undefined) return state.link === 'down';
   return listed.some((node) => node.url === listedUrl && directUrlOf(node, lab) !== undefined);
 }
