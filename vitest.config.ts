@@ -3,7 +3,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { runSummary } from './test/support/run-summary.js';
 import { IS_LONG } from './test/support/scale.js';
-import { chooseSeed } from './test/support/seeded-random.js';
+import { chooseSeed } from './test/support/seed.js';
 import { withReplacements } from './test/support/with-replacements.js';
 
 type ProjectOptions = NonNullable<TestProjectInlineConfiguration['test']>;

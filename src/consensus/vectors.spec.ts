@@ -11,7 +11,7 @@ import {
   withFlippedBit,
 } from '../../test/support/bitcoin.js';
 import { brokenRule } from '../../test/support/rule-code.js';
-import { SeededRandom } from '../../test/support/seeded-random.js';
+import { SeededRandom } from '../playground/simulation/seeded-random.js';
 import { linkHeader, medianTimePast, type BlockNode } from './block-tree.js';
 import { checkHeaderContext, checkProofOfWork } from './check-header.js';
 import { hash256 } from './hash.js';

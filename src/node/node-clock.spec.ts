@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../test/support/virtual-clock.js';
+import { VirtualClock } from '../playground/simulation/virtual-clock.js';
 import { NodeClock } from './node-clock.js';
 
 it('runs timers only until the node has shut down', async () => {

@@ -1,4 +1,4 @@
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { checkData, findByPrefix, mine, status } from './everyday/commands.js';
 import { compose } from './everyday/compose.js';
 import { markAll, ownNode } from './everyday/own-node.js';

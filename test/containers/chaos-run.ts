@@ -2,7 +2,7 @@ import { DockerCluster } from '../support/docker-cluster.js';
 import type { DockerNode } from '../support/docker-node.js';
 import { checkClusterInvariants } from '../support/docker-invariants.js';
 import { PERTURBATIONS, PostStream } from '../support/docker-perturbations.js';
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 
 const NODES = 4;
 /** Minimum length of a perturbation, counted in acknowledged entries. */

@@ -10,7 +10,7 @@ import { createParams } from '../../src/consensus/params.js';
 import { createOptionalTables } from '../../src/node/base/storage/table-schema.js';
 import { DATABASE_FILE } from '../../src/node/base/storage/data-files.js';
 import { NodeProcess, type ChainBody } from '../support/node-process.js';
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { waitFor } from '../support/wait.js';
 import { unfinishedPages } from '../support/write-ahead-log.js';
 import { Rival } from './rival.js';

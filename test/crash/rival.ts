@@ -9,7 +9,7 @@ import { encodeHashes, encodeTip, LIMITS } from '../../src/node/core/peers/proto
 import { acceptBatch, activeBlocks, mineOn, nodeOf, openChain } from '../support/chain-builders.js';
 import { connectGrpcPeer, type GrpcPeer } from '../support/grpc-peer.js';
 import { serving } from '../support/scripted-peer.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 
 /** A generous timeout, meant only to end a run that is stuck. */
 const RESPONSE_TIMEOUT_MS = 60_000;

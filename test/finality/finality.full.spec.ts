@@ -1,7 +1,7 @@
 // @alone: members under faults and load use both cores.
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { IS_LONG, scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
 import { findViolations } from './checks.js';
 import { Cluster } from './cluster.js';

@@ -1,4 +1,4 @@
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { waitFor } from '../support/wait.js';
 import { signedSizeOf } from './checks.js';
 import type { Cluster } from './cluster.js';

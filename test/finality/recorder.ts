@@ -1,7 +1,7 @@
 import type { ChainPage } from '../../src/node/core/chain/rest/chain-schemas.js';
 import type { Members } from '../../src/log/node/members/members-schemas.js';
 import { EventClient } from '../support/event-client.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import type { Cluster } from './cluster.js';
 import type { Recording } from './recording.js';
 import type { Member } from './member.js';

@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import type { Cluster } from './cluster.js';
 import type { Recording } from './recording.js';
 import type { Member } from './member.js';

@@ -1,5 +1,5 @@
 import type * as fc from 'fast-check';
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { mutate } from './mutate.js';
 
 /** The result of one input: accepted, or rejected in the documented way. */

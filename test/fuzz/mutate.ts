@@ -1,4 +1,4 @@
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 
 /** Boundary values of varints, CompactSize and fixed-width fields, which replace lengths, counts and numbers. */
 const EDGES: readonly Buffer[] = [

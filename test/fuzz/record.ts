@@ -1,10 +1,10 @@
 import type { Channel } from '../../src/node/core/peers/sessions/channel.js';
-import { MemoryNetwork } from '../support/memory-network.js';
+import { MemoryNetwork } from '../../src/playground/simulation/memory-network.js';
 import { accept, mineOn } from '../support/chain-builders.js';
 import { openHost, waitUntil } from '../support/peers-host.js';
 import { postAll } from '../support/post-all.js';
-import { SeededRandom } from '../support/seeded-random.js';
-import { VirtualClock } from '../support/virtual-clock.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 
 const BLOCKS = 6;
 let recorded: Promise<Buffer[]> | undefined;

@@ -19,7 +19,7 @@ import {
 } from '../support/chain-builders.js';
 import { brokenRule } from '../support/rule-code.js';
 import { temporaryDirectory } from '../support/temp-dir.js';
-import { VirtualClock } from '../support/virtual-clock.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 import { unfinishedPages } from '../support/write-ahead-log.js';
 
 const params = createParams({ network: 'minichain', difficulty: 0 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { runCrashes } from '../crash/crash-run.js';
 import { scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 
 /** The short form has one kill under load, one during a reorganisation and one during start-up. */
 const KILLS = scaled(3, 60);

@@ -6,7 +6,8 @@ import { outputsFor, paymentOf, walletOf, type Spendable } from '../support/coin
 import type { NodeProcess } from '../support/node-process.js';
 import { useNodeProcesses } from '../support/node-processes.js';
 import { scaled } from '../support/scale.js';
-import { SeededRandom, chooseSeed } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { waitFor } from '../support/wait.js';
 
 const KILLS = scaled(2, 20);

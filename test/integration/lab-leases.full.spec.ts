@@ -11,7 +11,7 @@ import { planCluster, withLab } from '../../src/playground/cluster/plan/plan-clu
 import { whyNotUp } from '../../src/playground/cluster/processes/until-up.js';
 import { freePort } from '../support/free-port.js';
 import { removableDirectory } from '../support/removable-directory.js';
-import { VirtualClock } from '../support/virtual-clock.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 import { waitFor } from '../support/wait.js';
 
 /** Time after which an unrenewed lease has certainly expired. */

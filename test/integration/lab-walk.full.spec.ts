@@ -7,7 +7,8 @@ import { LabModel, type ModelNode } from '../support/lab-model.js';
 import type { ChainBody } from '../support/node-process.js';
 import { removableDirectory } from '../support/removable-directory.js';
 import { scaled } from '../support/scale.js';
-import { chooseSeed, SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 
 const STEPS = scaled(20, 200);
 const DIFFICULTY = 3;

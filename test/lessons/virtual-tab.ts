@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { GlobalWindow, type Document } from 'happy-dom';
-import { chooseSeed, SeededRandom } from '../support/seeded-random.js';
-import { VirtualClock } from '../support/virtual-clock.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 import { EndOfTask, Port, VirtualThread, type Machine } from './virtual-thread.js';
 
 const ADDRESS = 'http://school.example/minichain.html';

@@ -1,7 +1,7 @@
 import { compileFunction } from 'node:vm';
 import type { Timer } from '../../src/node/base/common/time/clock.js';
-import type { SeededRandom } from '../support/seeded-random.js';
-import type { VirtualClock } from '../support/virtual-clock.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import type { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 
 /** Work must take time, or a miner without a limit, and a loop that watches the clock, would never let any pass. */
 const TASK_MS = 0.1;

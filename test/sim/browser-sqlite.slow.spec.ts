@@ -1,7 +1,7 @@
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { Connection } from '../../src/node/base/storage/database-file.js';
 import Replacement from '../../src/playground/tab/replacements/better-sqlite3.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { loadSqliteWasm } from '../support/sqlite-wasm.js';
 import { coinStory } from './coins/stories.js';
 import { playScenario } from './scenario.js';

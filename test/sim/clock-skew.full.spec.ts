@@ -2,11 +2,12 @@ import { pino } from 'pino';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { SyncScheduler } from '../../src/node/core/peers/sync/sync-scheduler.js';
 import type { Node } from '../../src/node/node.js';
-import { MemoryNetwork } from '../support/memory-network.js';
-import { SeededRandom, chooseSeed } from '../support/seeded-random.js';
+import { MemoryNetwork } from '../../src/playground/simulation/memory-network.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { SettableClock } from '../support/settable-clock.js';
 import { addressOf, createSimNode } from '../support/sim-node.js';
-import { VirtualClock } from '../support/virtual-clock.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 
 const HOUR_MS = 3_600_000;
 /** Longer than the maximum delay before headers are requested from a peer again. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { coins } from './coins/scenario.js';
 import { STORIES, coinStory } from './coins/stories.js';
 import { playScenario } from './scenario.js';

@@ -6,7 +6,7 @@ import type { Node } from '../../src/node/node.js';
 import { writeMembers } from '../support/members.js';
 import { postAll } from '../support/post-all.js';
 import { scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { SimNetwork } from '../support/sim-network.js';
 
 const MEMBERS = ['alice', 'bob', 'carol'];

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { checkInvariants } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';
 

@@ -3,7 +3,7 @@ import { OwnRuleJudge } from '../../src/node/core/chain/branches/own-rule.js';
 import { StartingTip } from '../../src/node/core/chain/branches/starting-tip.js';
 import * as undoneBlocks from '../../src/node/maintenance/undone-blocks.js';
 import { scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { limits } from './limits.js';
 import { playScenario } from './scenario.js';
 

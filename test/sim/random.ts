@@ -1,5 +1,5 @@
-import type { LinkConditions } from '../support/memory-network.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { LinkConditions } from '../../src/playground/simulation/memory-network.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { deal, grow, type Scenario, type Stage } from './scenario.js';
 
 const STEPS = 40;

@@ -1,5 +1,5 @@
 import { MembersService } from '../../src/log/node/members/members.service.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { checkInvariants } from '../support/sim-invariants.js';
 import { SimNetwork } from '../support/sim-network.js';
 import type { SimNodeOptions } from '../support/sim-node.js';

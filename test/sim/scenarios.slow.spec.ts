@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { scaled } from '../support/scale.js';
-import { chooseSeed } from '../support/seeded-random.js';
+import { chooseSeed } from '../support/seed.js';
 import { backlogWith } from './backlog/scenario.js';
 import { playScenario, type PlayResult, type Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios.js';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { MinichainError, verifyHistoryProof, verifyTlogProof, type MinichainClient } from '../../src/client/client.js';
 import { ENTRIES_PER_KEY } from '../bench/growth/append-blocks.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { keyOf, type ProvenHistory, type Sent } from './recording.js';
 
 const PROOF_MS = 20_000;

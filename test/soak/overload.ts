@@ -1,5 +1,5 @@
 import { MinichainClient } from '../../src/client/client.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import type { Overload, Refusal, Sent } from './recording.js';
 import { byRoute, ROUTES, sendRecords } from './sender.js';
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MinichainClient } from '../../src/client/client.js';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { PATIENCE_MS } from './members.js';
 import { keyOf, recordText, type Sent } from './recording.js';
 

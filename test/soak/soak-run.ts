@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { SeededRandom } from '../support/seeded-random.js';
+import type { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { Auditor } from './auditor.js';
 import { Background } from './background.js';
 import { kill, partition, REKEYED, replaceKey } from './faults.js';

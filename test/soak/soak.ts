@@ -3,7 +3,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { LAST_RELEASE } from '../compat/released-program.js';
 import { buildImage, engineProblem, newRunName, removeAllOf, removeOnSignal } from '../support/docker-engine.js';
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { problemsOf, thirdsOf } from './checks.js';
 import { installChain } from './long-chain.js';
 import { Members, NODES, type Images } from './members.js';

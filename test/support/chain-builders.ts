@@ -28,7 +28,7 @@ import { MempoolService } from '../../src/node/core/mempool/mempool.service.js';
 import { PoolStorage } from '../../src/node/core/mempool/store/pool-storage.js';
 import type { MempoolLimits } from '../../src/node/core/mempool/intake/capacity.js';
 import { openDatabase, type Database } from '../../src/node/base/storage/database.js';
-import { VirtualClock } from './virtual-clock.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 import { Wiring } from './wiring.js';
 
 export const silentLog = pino({ level: 'silent' });

@@ -8,11 +8,11 @@ import { RequestTuner } from '../../src/node/core/peers/sync/request-tuner.js';
 import type { HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { decodeHashes } from '../../src/node/core/peers/protocol/wire.js';
 import { mineChain, openChain } from './chain-builders.js';
-import { MemoryNetwork } from './memory-network.js';
+import { MemoryNetwork } from '../../src/playground/simulation/memory-network.js';
 import { linkTo, type PeerLink, type ScriptedPeer } from './scripted-peer.js';
-import { SeededRandom } from './seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { wireSync } from './sync-wiring.js';
-import { VirtualClock } from './virtual-clock.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 
 export function answerOf(blocks: readonly Block[]): Body {
   return { $case: 'blocks', value: { blocks: blocks.map(({ bytes }) => ({ raw: bytes })) } };

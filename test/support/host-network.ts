@@ -1,8 +1,9 @@
 import { afterEach, beforeEach } from 'vitest';
-import { MemoryNetwork } from './memory-network.js';
+import { MemoryNetwork } from '../../src/playground/simulation/memory-network.js';
 import { openHost, type HostOptions, type PeersHost } from './peers-host.js';
-import { SeededRandom, chooseSeed } from './seeded-random.js';
-import { VirtualClock } from './virtual-clock.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
+import { chooseSeed } from './seed.js';
+import { VirtualClock } from '../../src/playground/simulation/virtual-clock.js';
 
 /** A memory network under a virtual clock, and the hosts that a test opens on it. */
 export interface HostNetwork {

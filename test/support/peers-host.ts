@@ -13,7 +13,7 @@ import { PeersModule } from '../../src/node/core/peers/peers.module.js';
 import { DIALER } from '../../src/node/core/peers/sessions/channel.js';
 import { PeersService } from '../../src/node/core/peers/peers.service.js';
 import { openChain, silentLog, type TestChain } from './chain-builders.js';
-import type { MemoryNetwork } from './memory-network.js';
+import type { MemoryNetwork } from '../../src/playground/simulation/memory-network.js';
 import { ScriptedPeer, serving, type HelloChange } from './scripted-peer.js';
 import { Wiring } from './wiring.js';
 

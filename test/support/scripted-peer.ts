@@ -13,7 +13,7 @@ import { PeerBudgets } from '../../src/node/core/peers/defence/budget.js';
 import { serveBlocks } from '../../src/node/core/peers/block-transfer/serve-blocks.js';
 import { Session, type HandlerTable } from '../../src/node/core/peers/sessions/session.js';
 import { decodeHashes, decodeTip, encodeTip, LIMITS, type PeerTip } from '../../src/node/core/peers/protocol/wire.js';
-import type { MemoryNetwork } from './memory-network.js';
+import type { MemoryNetwork } from '../../src/playground/simulation/memory-network.js';
 import { identityOf, keyOf } from './test-identity.js';
 
 const silentMeter = { sent: () => {}, received: () => {}, receivedUnknown: () => {} };

@@ -1,4 +1,4 @@
 import * as fc from 'fast-check';
-import { chooseSeed } from './seeded-random.js';
+import { chooseSeed } from './seed.js';
 
 fc.configureGlobal({ seed: chooseSeed() });

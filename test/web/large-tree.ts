@@ -1,5 +1,5 @@
 import type { Browser, Page } from 'playwright-core';
-import { SeededRandom } from '../support/seeded-random.js';
+import { SeededRandom } from '../../src/playground/simulation/seeded-random.js';
 import { visit, type Visit } from './browser.js';
 
 export const hashOf = (branch: number, height: number): string =>

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { acceptBatch, mineChain, openChain } from '../../../test/support/chain-builders.js';
 import { changedHeader, flippedBit, forgedBody, overwrittenPage, type Damage } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../playground/simulation/virtual-clock.js';
 import { TREE_SIZES } from '../core/chain/tree/tree-sizes.js';
 import { checkData, type DataCheck } from './check-data.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';

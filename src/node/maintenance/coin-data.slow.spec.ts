@@ -13,7 +13,7 @@ import {
 } from '../../../test/support/coins.js';
 import { changedHeader } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../playground/simulation/virtual-clock.js';
 import { decodeBlock } from '../../consensus/block.js';
 import type { Unspent } from '../../consensus/coins/check-coins.js';
 import { createParams, type ConsensusParams } from '../../consensus/params.js';

@@ -13,7 +13,7 @@ import {
 import { coinParams, earn, minePaying, paymentOf } from '../../../test/support/coins.js';
 import { flippedBit } from '../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../playground/simulation/virtual-clock.js';
 import type { ConsensusParams } from '../../consensus/params.js';
 import { DATABASE_FILE } from '../base/storage/data-files.js';
 import { reindex } from './reindex.js';

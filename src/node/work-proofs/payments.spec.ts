@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { accept, nodeOf, openChain, type TestChain } from '../../../test/support/chain-builders.js';
 import { coinParams, earn, minePaying, paymentOf, walletOf } from '../../../test/support/coins.js';
-import { VirtualClock } from '../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../consensus/block.js';
 import type { BlockNode } from '../../consensus/block-tree.js';
 import type { Unspent } from '../../consensus/coins/check-coins.js';

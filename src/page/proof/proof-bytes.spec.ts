@@ -2,7 +2,8 @@ import '../../common/english.js';
 import { describe, expect, it } from 'vitest';
 import { entry } from '../../../test/support/chain-builders.js';
 import { ProofChain } from '../../../test/support/proof-rig.js';
-import { SeededRandom, chooseSeed } from '../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../playground/simulation/seeded-random.js';
+import { chooseSeed } from '../../../test/support/seed.js';
 import { signedEntry } from '../../../test/support/signing.js';
 import {
   changeAnyByte,

@@ -1,5 +1,5 @@
 import type { NodeProcess } from '../../support/node-process.js';
-import { SeededRandom } from '../../support/seeded-random.js';
+import { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import { Litecoin, litecoinVersion } from '../contenders/litecoin.js';
 import type { Row } from '../report.js';
 import { compare, count } from './compare.js';

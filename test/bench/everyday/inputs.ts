@@ -3,7 +3,7 @@ import type { Block } from '../../../src/consensus/block.js';
 import { createParams } from '../../../src/consensus/params.js';
 import { systemClock } from '../../../src/node/base/common/time/clock.js';
 import { acceptBatch, genesisNode, mineOn, nodeOf, openChain } from '../../support/chain-builders.js';
-import { SeededRandom } from '../../support/seeded-random.js';
+import { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import { waitFor } from '../../support/wait.js';
 
 /** The two lengths of every case that depends on the chain. */

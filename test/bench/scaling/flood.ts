@@ -1,4 +1,4 @@
-import { SeededRandom } from '../../support/seeded-random.js';
+import { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import { latencyMs, regionOf } from './world.js';
 
 interface Link {

@@ -1,9 +1,9 @@
 import type { Registry } from 'prom-client';
 import { REGISTRY } from '../../../src/node/base/common/injection-keys.js';
 import type { Hash } from '../../../src/consensus/codec.js';
-import { GOOD_LINK } from '../../support/memory-network.js';
+import { GOOD_LINK } from '../../../src/playground/simulation/memory-network.js';
 import { postAll } from '../../support/post-all.js';
-import type { SeededRandom } from '../../support/seeded-random.js';
+import type { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import { SimNetwork } from '../../support/sim-network.js';
 import { latencyMs, regionOf } from './world.js';
 

@@ -6,7 +6,7 @@ import type { NodeConfig } from '../../../src/node/base/config/node-config.js';
 import { MembersService } from '../../../src/log/node/members/members.service.js';
 import type { Membership } from '../../../src/log/node/members/membership/membership.js';
 import type { Dialect } from '../../support/dialects.js';
-import type { SeededRandom } from '../../support/seeded-random.js';
+import type { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { keyOf, textOf, withEnded, type ListFile } from './list-files.js';
 

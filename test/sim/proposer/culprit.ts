@@ -9,7 +9,7 @@ import { buildTemplate, sealTemplate } from '../../../src/node/core/miner/block-
 import type { Body } from '../../../src/node/core/peers/protocol/messages.js';
 import type { Node } from '../../../src/node/node.js';
 import { membershipOf } from '../../support/members.js';
-import type { SeededRandom } from '../../support/seeded-random.js';
+import type { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import type { SimMemberMesh } from './network.js';
 
 /** Makes a real node misbehave. */

@@ -1,4 +1,4 @@
-import { GOOD_LINK } from '../../support/memory-network.js';
+import { GOOD_LINK } from '../../../src/playground/simulation/memory-network.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { nameOf, type SimMemberMesh } from '../proposer/network.js';
 

@@ -1,5 +1,5 @@
 // One node or one link differs from the others, while one node has a backlog.
-import type { SeededRandom } from '../../support/seeded-random.js';
+import type { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
 import type { SimNetwork } from '../../support/sim-network.js';
 import { Load } from '../backlog/load.js';
 import { Culprit } from '../proposer/culprit.js';

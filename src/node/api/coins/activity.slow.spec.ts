@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { accept, entry } from '../../../../test/support/chain-builders.js';
 import { earn, minePaying, outputsFor, paymentOf, walletOf } from '../../../../test/support/coins.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Unspent } from '../../../consensus/coins/check-coins.js';
 import { signPayment, type Payment } from '../../../consensus/coins/payment.js';

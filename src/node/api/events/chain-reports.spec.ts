@@ -11,7 +11,7 @@ import {
 } from '../../../../test/support/chain-builders.js';
 import { coinParams, earn, paymentOf } from '../../../../test/support/coins.js';
 import { postAll } from '../../../../test/support/post-all.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
 import type { MembersEventMap } from '../../../log/node/members/members.events.js';
 import { ForkQueries } from '../../core/chain/rest/fork-queries.js';

@@ -4,7 +4,7 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { EventClient, type EventClientOptions } from '../../../../test/support/event-client.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { linux } from '../../../../test/support/programs.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import { EventFeed, RING_EVENTS, type EmittedEvent } from './event-feed.js';
 import { MAX_STREAMS, MAX_STREAMS_PER_HOST } from './stream-slots.js';

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { genesisNode, mineOn, nodeOf } from '../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
 import type { MinerEventMap } from '../../core/miner/miner.events.js';
 import type { EmittedEvent } from './event-feed.js';

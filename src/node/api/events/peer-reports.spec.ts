@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { EventHub } from '../../base/common/event-hub.js';
 import type { PeersEventMap } from '../../core/peers/peers.events.js';
 import type { SyncStatus } from '../../core/peers/sync/sync-scheduler.js';

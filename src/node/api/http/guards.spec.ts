@@ -1,6 +1,6 @@
 import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Operation } from '../../base/common/http/operation.js';
 import { Tokens } from '../tokens/tokens.js';
 import { limitRate, refuseOtherOrigins } from './guards.js';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect, type AddressInfo, type Socket } from 'node:net';
 import fastify, { type FastifyInstance } from 'fastify';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { waitFor } from '../../../../test/support/wait.js';
 import type { Slots } from '../../base/common/limits/client-slots.js';
 import { boundLongAnswers, createLongAnswerSlots, type LongAnswer } from './long-answers.js';

@@ -3,7 +3,7 @@ import { FastifyAdapter } from '@nestjs/platform-fastify';
 import Sqlite from 'better-sqlite3';
 import pino from 'pino';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { LogLimiter } from '../../base/common/logging/log-limiter.js';
 import { BlockDamagedError } from '../../core/chain/store/block-damaged-error.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';

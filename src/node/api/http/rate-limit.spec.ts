@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 
 describe('rate limit of a node', () => {
   let rest: RestApp;

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { acceptBatch, mineChain, openChain } from '../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { StatusQuery, type StatusDeps } from './status-query.js';
 import { statusSchema } from './status-schemas.js';
 

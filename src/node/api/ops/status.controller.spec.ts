@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 
 let rest: RestApp;
 

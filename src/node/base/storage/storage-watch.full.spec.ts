@@ -6,7 +6,7 @@ import { Registry } from 'prom-client';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
 import { waitFor } from '../../../../test/support/wait.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { Faults } from '../common/faults.js';
 import { DATABASE_FILE } from './data-files.js';
 import { WAL_LIMIT_BYTES, openDatabase, type Database } from './database.js';

@@ -15,7 +15,7 @@ import {
   type TestChain,
 } from '../../../../test/support/chain-builders.js';
 import { brokenRule } from '../../../../test/support/rule-code.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { createBlock, decodeBlock, type Block } from '../../../consensus/block.js';
 import { createParams } from '../../../consensus/params.js';
 import type { Hash } from '../../../consensus/codec.js';

@@ -2,7 +2,8 @@ import { createHash } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startRestApp, type Answer, type RestApp } from '../../../../test/support/rest-app.js';
 import { armourOf } from '../../../../test/support/signing.js';
-import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../playground/simulation/seeded-random.js';
+import { chooseSeed } from '../../../../test/support/seed.js';
 
 // These helpers share no code with the node. They rely only on src/consensus/README.md and the REST API's JSON.
 

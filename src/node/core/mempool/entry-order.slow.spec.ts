@@ -11,7 +11,7 @@ import {
 import { entryText } from '../../../../test/support/entry-text.js';
 import { signedEntry, testKey } from '../../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Entry, Poolable } from '../../../consensus/transaction.js';
 
 let clock: VirtualClock;

@@ -12,7 +12,7 @@ import {
 } from '../../../../test/support/chain-builders.js';
 import { entryText } from '../../../../test/support/entry-text.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Hash } from '../../../consensus/codec.js';
 import type { Entry, Transaction } from '../../../consensus/transaction.js';
 import type { MempoolService } from './mempool.service.js';

@@ -13,7 +13,7 @@ import { rawData } from '../../../../test/support/consensus.js';
 import { postAll } from '../../../../test/support/post-all.js';
 import { signedEntry } from '../../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { createCoinbase } from '../../../consensus/coinbase.js';
 import type { Entry } from '../../../consensus/transaction.js';
 import { MempoolFullError } from './mempool.events.js';

@@ -2,7 +2,7 @@ import { Registry } from 'prom-client';
 import { describe, expect, it } from 'vitest';
 import { entry, silentLog } from '../../../../test/support/chain-builders.js';
 import { entryText } from '../../../../test/support/entry-text.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { Faults } from '../../base/common/faults.js';
 import { Capacity } from './intake/capacity.js';
 import { MempoolEvents } from './mempool.events.js';

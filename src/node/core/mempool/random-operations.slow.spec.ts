@@ -11,9 +11,10 @@ import {
   type TestChain,
 } from '../../../../test/support/chain-builders.js';
 import { signedEntry } from '../../../../test/support/signing.js';
-import { SeededRandom, chooseSeed } from '../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../playground/simulation/seeded-random.js';
+import { chooseSeed } from '../../../../test/support/seed.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import type { Hash } from '../../../consensus/codec.js';

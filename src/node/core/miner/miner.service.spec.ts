@@ -13,7 +13,7 @@ import {
 } from '../../../../test/support/chain-builders.js';
 import { coinParams, earn, outputsFor, paymentOf, walletOf } from '../../../../test/support/coins.js';
 import { watchSyncs } from '../../../../test/support/commit-syncs.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Random } from '../../base/common/random.js';
 import type { MineEmptyBlocks, NodeConfig } from '../../base/config/node-config.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';

@@ -12,11 +12,11 @@ import {
 import { watchSyncs } from '../../../../test/support/commit-syncs.js';
 import { FakeChannel } from '../../../../test/support/fake-channel.js';
 import { onHostNetwork, type HostNetwork } from '../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../test/support/peers-host.js';
 import { serving, type ScriptedPeer } from '../../../../test/support/scripted-peer.js';
 import { identityOf } from '../../../../test/support/test-identity.js';
-import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { nowSeconds } from '../../base/common/time/clock.js';
 import { decodeBlock, type Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';

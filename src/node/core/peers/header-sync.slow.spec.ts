@@ -8,10 +8,10 @@ import {
   openChain,
   type TestChain,
 } from '../../../../test/support/chain-builders.js';
-import { MemoryNetwork } from '../../../../test/support/memory-network.js';
+import { MemoryNetwork } from '../../../playground/simulation/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../test/support/scripted-peer.js';
-import { SeededRandom } from '../../../../test/support/seeded-random.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { SeededRandom } from '../../../playground/simulation/seeded-random.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { encodeHeader } from '../../../consensus/header.js';

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { genesisNode } from '../../../../test/support/chain-builders.js';
-import { MemoryNetwork } from '../../../../test/support/memory-network.js';
+import { MemoryNetwork } from '../../../playground/simulation/memory-network.js';
 import { linkTo } from '../../../../test/support/scripted-peer.js';
-import { SeededRandom } from '../../../../test/support/seeded-random.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { SeededRandom } from '../../../playground/simulation/seeded-random.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import { Peer } from './peer.js';
 
 describe('Peer', () => {

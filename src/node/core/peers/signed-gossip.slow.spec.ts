@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
 import { genesisNode, mineChain, mineOn, openChain } from '../../../../test/support/chain-builders.js';
 import { onHostNetwork, type HostNetwork } from '../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../playground/simulation/memory-network.js';
 import { greet } from '../../../../test/support/peers-host.js';
 import { malleated, signedEntry } from '../../../../test/support/signing.js';
-import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import { encodeSignedTransaction, type SignedTransaction } from '../../../consensus/signed-entry.js';
 import type { Transaction } from '../../../consensus/transaction.js';

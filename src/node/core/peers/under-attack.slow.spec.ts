@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { acceptBatch, mineChain, mineOn, silentLog } from '../../../../test/support/chain-builders.js';
 import { onHostNetwork, type HostNetwork } from '../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../playground/simulation/memory-network.js';
 import { greet, openHost, type PeersHost } from '../../../../test/support/peers-host.js';
 import { ScriptedPeer, serving } from '../../../../test/support/scripted-peer.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import type { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import { openDatabase } from '../../base/storage/database.js';
 import { Verdict_Result } from './generated/minichain/v1/peer.js';

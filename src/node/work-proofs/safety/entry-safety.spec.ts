@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { accept, entry, mineOn, nodeOf, openChain, type TestChain } from '../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../consensus/block.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { createParams } from '../../../consensus/params.js';

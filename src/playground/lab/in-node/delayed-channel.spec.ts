@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../simulation/virtual-clock.js';
 import type { Channel, ChannelEvents } from '../../../node/core/peers/sessions/channel.js';
 import { DelayedChannel } from './delayed-channel.js';
 

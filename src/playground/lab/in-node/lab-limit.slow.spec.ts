@@ -3,7 +3,7 @@ import { accept, mineOn } from '../../../../test/support/chain-builders.js';
 import { writeMembers } from '../../../../test/support/members.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
 import { temporaryDirectory } from '../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../simulation/virtual-clock.js';
 import type { BlockNode } from '../../../consensus/block-tree.js';
 import { systemClock } from '../../../node/base/common/time/clock.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';

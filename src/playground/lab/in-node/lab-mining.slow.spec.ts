@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { earn } from '../../../../test/support/coins.js';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../simulation/virtual-clock.js';
 import type { TransactionView } from '../../../client/answers.js';
 import { MinichainClient } from '../../../client/minichain-client.js';
 import { ChainService } from '../../../node/core/chain/chain.service.js';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { startRestApp, type RestApp } from '../../../../test/support/rest-app.js';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../simulation/virtual-clock.js';
 
 /** Time after which an unrenewed lease has certainly expired. */
 const GONE_MS = 25_000;

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../simulation/virtual-clock.js';
 import { LabBook } from './lab-book.js';
 import type { LabChange } from './lab-change.js';
 import { allOf, valueOf, type Subject } from './lab-state.js';

@@ -1,7 +1,7 @@
 import { afterAll, expect, it } from 'vitest';
 import { accept, mineOn, nodeOf, openChain } from '../../../../../test/support/chain-builders.js';
 import { planOf, standingAt } from '../../../../../test/support/plans.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import type { Peer } from '../../../../node/core/peers/peer.js';

@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { genesisNode, mineOn, nodeOf } from '../../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Peer } from '../../../../node/core/peers/peer.js';
 import { BlockAllowance } from './block-allowance.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { genesisNode, mineOn, nodeOf } from '../../../../../test/support/chain-builders.js';
 import { planOf, standingAt, type GivenFacts } from '../../../../../test/support/plans.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Peer } from '../../../../node/core/peers/peer.js';
 import { GapRepair } from './gap-repair.js';
 

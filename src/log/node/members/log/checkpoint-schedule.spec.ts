@@ -1,5 +1,5 @@
 import { beforeEach, expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { SIGNING_INTERVAL_MS, BURST_STRIDE, CheckpointSchedule, type LogSizes } from './checkpoint-schedule.js';
 
 /** Each block has ten leaves. */

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { accept, genesisNode, mineOn, openChain } from '../../../../../test/support/chain-builders.js';
 import { planOf, standingAt, type GivenFacts } from '../../../../../test/support/plans.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { EventHub } from '../../../../node/base/common/event-hub.js';
 import type { MinerService } from '../../../../node/core/miner/miner.service.js';
 import type { MembersEventMap } from '../members.events.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { HEALTHY, listOf, memberKeyOf } from '../../../../../test/support/presence.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { Voters } from '../list/voters.js';
 import { Presence } from './presence.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { HEALTHY, listOf } from '../../../../../test/support/presence.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { LiveMember } from './presence.js';
 import { RuleSwitch, type RuleState } from './rule-switch.js';
 

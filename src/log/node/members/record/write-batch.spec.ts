@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, onTestFinished } from 'vitest';
 import { silentLog } from '../../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { Connection } from '../../../../node/base/storage/database-file.js';
 import { openDatabase, type Database } from '../../../../node/base/storage/database.js';
 import { DatabaseBusyError } from '../../../../node/base/storage/storage-errors.js';

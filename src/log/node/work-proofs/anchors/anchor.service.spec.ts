@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { openChain, silentLog } from '../../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { KnownPath } from '../../../../consensus/proofs/bitcoin/ots-file.js';
 import { Turns } from '../../../../node/base/common/time/turns.js';
 import { AnchorService } from './anchor.service.js';

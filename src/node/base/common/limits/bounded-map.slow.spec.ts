@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
+import { chooseSeed } from '../../../../../test/support/seed.js';
 import { BoundedMap } from './bounded-map.js';
 
 const REPEATED_KEYS = `

@@ -1,6 +1,6 @@
 import pino from 'pino';
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { LogLimiter } from './log-limiter.js';
 
 function rig() {

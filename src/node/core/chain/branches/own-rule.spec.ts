@@ -14,7 +14,7 @@ import {
 import { coinParams, earn, minePaying, paymentOf } from '../../../../../test/support/coins.js';
 import { flippedBit } from '../../../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../../consensus/block.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { isEntry } from '../../../../consensus/transaction.js';

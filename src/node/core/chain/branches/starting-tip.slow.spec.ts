@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { accept, acceptBatch, mineChain, mineOn, openChain } from '../../../../../test/support/chain-builders.js';
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
 import { SimNetwork } from '../../../../../test/support/sim-network.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { isEntry } from '../../../../consensus/transaction.js';
 import { HealthService } from '../../../api/ops/health.service.js';
 import type { Node } from '../../../node.js';

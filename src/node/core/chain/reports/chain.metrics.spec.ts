@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { accept, mineOn, openChain, type TestChain } from '../../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 
 /** The start time is a multiple of 30 seconds, the interval at which the block used to compare nodes is chosen. */
 const START_SECONDS = Date.UTC(2026, 5, 1) / 1000;

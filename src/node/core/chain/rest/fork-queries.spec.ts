@@ -9,7 +9,7 @@ import {
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
 import { removableDirectory } from '../../../../../test/support/removable-directory.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { DEFAULT_HEIGHTS, ForkQueries, MAX_HEIGHTS, type LazyForks } from './fork-queries.js';
 import { forksSchema, type Forks } from './fork-schemas.js';
 

@@ -10,9 +10,10 @@ import {
   openChain,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
-import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
+import { chooseSeed } from '../../../../../test/support/seed.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Timer } from '../../../base/common/time/clock.js';
 import type { Block } from '../../../../consensus/block.js';
 import { finishNow, type Steps } from '../../../../consensus/steps.js';

@@ -16,7 +16,7 @@ import { collectGarbage } from '../../../../../test/support/collect-garbage.js';
 import { SimpleTree } from '../../../../../test/support/simple-tree.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
 import { TINY_TREE } from '../../../../../test/support/tiny-tree.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { ancestorAt, linkHeader, type BlockNode } from '../../../../consensus/block-tree.js';
 import { WORK_DECIDES } from '../../../../consensus/fork-choice.js';
 import { createParams } from '../../../../consensus/params.js';

@@ -10,7 +10,7 @@ import {
 } from '../../../../../test/support/chain-builders.js';
 import { coinParams, earn, outputsFor, paymentOf, rawPayment, walletOf } from '../../../../../test/support/coins.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import type { Payment } from '../../../../consensus/coins/payment.js';
 import { hash256 } from '../../../../consensus/hash.js';

@@ -21,7 +21,7 @@ import {
 } from '../../../../../test/support/coins.js';
 import { flippedBit } from '../../../../../test/support/damage.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Hash } from '../../../../consensus/codec.js';
 import { MAX_BLOCK_WEIGHT, weightOf, type Unspent } from '../../../../consensus/coins/check-coins.js';
 import type { Payment } from '../../../../consensus/coins/payment.js';

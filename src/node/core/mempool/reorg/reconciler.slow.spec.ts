@@ -12,7 +12,7 @@ import {
 } from '../../../../../test/support/chain-builders.js';
 import { entryText } from '../../../../../test/support/entry-text.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../../consensus/block.js';
 import { isEntry } from '../../../../consensus/transaction.js';
 import type { Selection } from './entry-selection.js';

@@ -12,7 +12,7 @@ import {
 import { startRestApp, type RestApp } from '../../../../../test/support/rest-app.js';
 import { armourOf, malleated, signedEntry, testKey } from '../../../../../test/support/signing.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { encodeSignedTransaction } from '../../../../consensus/signed-entry.js';
 import { encodeArmour, fingerprintOf, publicKeyLine, signatureNamespace } from '../../../../consensus/ssh-signature.js';
 import type { Transaction } from '../../../../consensus/transaction.js';

@@ -8,7 +8,7 @@ import {
   openChain,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { mempoolPageSchema, transactionStatusSchema } from './mempool-schemas.js';
 import { TransactionQueries } from './transaction-queries.js';
 

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest';
 import { mineOn, openChain, type TestChain } from '../../../../../test/support/chain-builders.js';
 import { postAll } from '../../../../../test/support/post-all.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { encodeDataTransaction } from '../../../../consensus/data-transaction.js';
 import { DATABASE_FILE } from '../../../base/storage/data-files.js';
 import { syncOpenFile } from '../../../../common/files/sync-file.js';

@@ -8,7 +8,7 @@ import {
   openChain,
 } from '../../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { decodeTransaction, type Entry } from '../../../../consensus/transaction.js';
 import { SAVE_AFTER_MS } from './commit-queue.js';
 import { MempoolStore } from './mempool.store.js';

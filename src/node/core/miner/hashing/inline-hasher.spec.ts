@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { waitFor } from '../../../../../test/support/wait.js';
 import { encodeHeader } from '../../../../consensus/header.js';
 import { createParams } from '../../../../consensus/params.js';

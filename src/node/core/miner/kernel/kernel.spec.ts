@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { chooseSeed } from '../../../../../test/support/seeded-random.js';
+import { chooseSeed } from '../../../../../test/support/seed.js';
 import { createKernel, loadKernel, type Kernel, type KernelKind } from './kernel.js';
 
 /** Bitcoin's genesis header, whose nonce is 2083236893. */

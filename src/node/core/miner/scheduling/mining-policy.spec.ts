@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { MineEmptyBlocks } from '../../../base/config/node-config.js';
 import type { TipChange } from '../../chain/chain.events.js';
 import { MiningPolicy, type MiningReason } from './mining-policy.js';

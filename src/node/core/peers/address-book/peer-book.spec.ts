@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../../test/support/chain-builders.js';
-import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
+import { chooseSeed } from '../../../../../test/support/seed.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';
 import { HostRanges } from './host-ranges.js';

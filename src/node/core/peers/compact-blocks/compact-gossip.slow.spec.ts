@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { accept, entry, genesisNode, mineOn, nodeOf } from '../../../../../test/support/chain-builders.js';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import { postAll } from '../../../../../test/support/post-all.js';
 import { ScriptedPeer, serving } from '../../../../../test/support/scripted-peer.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Block } from '../../../../consensus/block.js';
 import { hashToBytes } from '../../../../consensus/codec.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';

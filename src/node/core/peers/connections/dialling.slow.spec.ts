@@ -1,9 +1,9 @@
 import { pino } from 'pino';
 import { describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import { GOOD_LINK, type MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { GOOD_LINK, type MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import type { PeersHost } from '../../../../../test/support/peers-host.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 
 const MINUTE_MS = 60_000;
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 
 const MINUTE_MS = 60_000;
 const BOOT = '198.51.100.1';

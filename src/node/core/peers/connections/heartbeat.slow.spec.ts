@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import { GOOD_LINK, type MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { GOOD_LINK, type MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import { numberIn, tableOf } from '../../../../../test/support/protocol-page.js';
 import { ScriptedPeer, serving } from '../../../../../test/support/scripted-peer.js';
 import { acceptBatch, entry, mineOn } from '../../../../../test/support/chain-builders.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { every } from '../../../base/common/time/clock.js';
 import { encodeMessage, type Body } from '../protocol/messages.js';
 import { encodeHashes, encodeTip } from '../protocol/wire.js';

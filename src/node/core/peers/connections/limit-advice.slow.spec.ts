@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
 import { keyOf } from '../../../../../test/support/test-identity.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { readableLogger, type Logger } from '../../../base/common/logging/logger.js';
 import { PRIVATE_RANGES } from '../../../base/config/schema.js';
 

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 
 const BOTH: readonly ['a', 'b'] = ['a', 'b'];
 

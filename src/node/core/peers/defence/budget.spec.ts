@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { PeerBudgets, costOf } from './budget.js';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { silentLog } from '../../../../../test/support/chain-builders.js';
 import { temporaryDirectory } from '../../../../../test/support/temp-dir.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { RULE_CODES } from '../../../../consensus/rule-error.js';
 import { openDatabase, type Database } from '../../../base/storage/database.js';
 import type { NodeConfig } from '../../../base/config/node-config.js';

@@ -10,10 +10,10 @@ import {
   type Source,
 } from '../../../../../test/support/entry-dialogue.js';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import type { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { BlockNode } from '../../../../consensus/block-tree.js';
 import { HEADER_BYTES } from '../../../../consensus/header.js';
 import type { Entry, Poolable } from '../../../../consensus/transaction.js';

@@ -3,10 +3,10 @@ import { accept, acceptBatch, entry, mineChain, mineOn } from '../../../../../te
 import { coinParams, earn, outputsFor, paymentOf, rawPayment } from '../../../../../test/support/coins.js';
 import { handlersOf, messageOf, type Source } from '../../../../../test/support/entry-dialogue.js';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
-import type { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import type { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { greet, type PeersHost } from '../../../../../test/support/peers-host.js';
 import type { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
-import type { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Unspent } from '../../../../consensus/coins/check-coins.js';
 import type { Payment } from '../../../../consensus/coins/payment.js';
 import type { Poolable } from '../../../../consensus/transaction.js';

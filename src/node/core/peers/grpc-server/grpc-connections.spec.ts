@@ -1,6 +1,6 @@
 import { Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { GrpcConnections } from './grpc-connections.js';
 
 function socketFrom(remoteAddress: string): Socket {

@@ -1,7 +1,7 @@
 import { pino } from 'pino';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { WakeWatch } from './wake-watch.js';
 
 describe('WakeWatch', () => {

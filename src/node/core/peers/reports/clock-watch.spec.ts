@@ -1,6 +1,6 @@
 import { pino } from 'pino';
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { nowSeconds } from '../../../base/common/time/clock.js';
 import type { PeerTable } from '../peer-table.js';
 import { LogLimiter } from '../../../base/common/logging/log-limiter.js';

@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { FakeChannel } from '../../../../../test/support/fake-channel.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { RuleError } from '../../../../consensus/rule-error.js';
 import { WireError, encodeMessage, type Body } from '../protocol/messages.js';
 import { RequestFailedError } from './open-requests.js';

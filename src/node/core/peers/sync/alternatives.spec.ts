@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { openHost, waitUntil, type HostOptions, type PeersHost } from '../../../../../test/support/peers-host.js';
 import { ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
-import { SeededRandom } from '../../../../../test/support/seeded-random.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 
 describe('a node without a free slot', () => {
   const net = new MemoryNetwork(new VirtualClock(), new SeededRandom(1));

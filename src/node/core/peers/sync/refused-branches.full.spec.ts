@@ -10,11 +10,11 @@ import {
   silentLog,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
-import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../../test/support/scripted-peer.js';
-import { SeededRandom } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
 import { wireSync } from '../../../../../test/support/sync-wiring.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { ChainMetrics } from '../../chain/reports/chain.metrics.js';
 import { Faults } from '../../../base/common/faults.js';
 import { ChainService } from '../../chain/chain.service.js';

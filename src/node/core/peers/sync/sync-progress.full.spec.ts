@@ -7,11 +7,11 @@ import {
   openChain,
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
-import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { linkTo, serving, type PeerLink } from '../../../../../test/support/scripted-peer.js';
-import { SeededRandom } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
 import { wireSync } from '../../../../../test/support/sync-wiring.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Body } from '../protocol/messages.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { PeersEvents } from '../peers.events.js';

@@ -10,12 +10,12 @@ import {
   type TestChain,
 } from '../../../../../test/support/chain-builders.js';
 import { watchSyncs } from '../../../../../test/support/commit-syncs.js';
-import { MemoryNetwork } from '../../../../../test/support/memory-network.js';
+import { MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import { linkTo, serving, type PeerLink, type ScriptedPeer } from '../../../../../test/support/scripted-peer.js';
-import { SeededRandom } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../../playground/simulation/seeded-random.js';
 import { SettableClock } from '../../../../../test/support/settable-clock.js';
 import { wireSync } from '../../../../../test/support/sync-wiring.js';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import { createBlock } from '../../../../consensus/block.js';
 import type { HandlerTable } from '../sessions/session.js';
 import { PeersEvents, type SyncState } from '../peers.events.js';

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { VirtualClock } from '../../../../../test/support/virtual-clock.js';
+import { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
 import type { Peer } from '../peer.js';
 import { FORGET_MS, MAX_HOSTS, UnbackedClaims } from './unbacked-claims.js';
 

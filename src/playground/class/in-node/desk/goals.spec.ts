@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { SeededRandom, chooseSeed } from '../../../../../test/support/seeded-random.js';
+import { SeededRandom } from '../../../simulation/seeded-random.js';
+import { chooseSeed } from '../../../../../test/support/seed.js';
 import { GoalBook, type DeskMode } from './goals.js';
 
 const MINERS = 30;
