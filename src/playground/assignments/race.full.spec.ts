@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { RACE_BLOCKS, Race, marginOf, selfishShare, type Action, type Odds, type RaceEvent } from './race.js';
+import { selfishShare } from '../measure/formulas.js';
+import { RACE_BLOCKS, Race, marginOf, type Action, type Odds, type RaceEvent } from './race.js';
 
 function selfish({ own, others }: Race, { found }: RaceEvent): Action {
   if (found === 'you') return own === 2 && others === 1 ? 'publish' : 'keep';

@@ -14,11 +14,6 @@ export interface Odds {
   readonly seed: number;
 }
 
-/** Returns the share of the chain that selfish mining earns in the long run. */
-export function selfishShare({ alpha: a, gamma: g }: Omit<Odds, 'seed'>): number {
-  return (a * (1 - a) ** 2 * (4 * a + g * (1 - 2 * a)) - a ** 3) / (1 - a * (1 + (2 - a) * a));
-}
-
 /**
  * Returns how far a miner's share of the chain in one race may deviate from the expected share by chance. The margin is
  * at least 3.5 standard deviations, as race.full.spec.ts verifies.

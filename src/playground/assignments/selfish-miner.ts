@@ -1,8 +1,9 @@
 import { CliError, EXIT } from '../../cli/kit/exit.js';
 import { pause } from '../../client/http/retry.js';
 import { count } from '../../common/text/words.js';
+import { selfishShare } from '../measure/formulas.js';
 import { begin, onStage } from '../play/play-scenario.js';
-import { ACTIONS, RACE_BLOCKS, Race, marginOf, selfishShare, type Action, type Odds, type RaceEvent } from './race.js';
+import { ACTIONS, RACE_BLOCKS, Race, marginOf, type Action, type Odds, type RaceEvent } from './race.js';
 import { withLog } from './run-log.js';
 import { withSolution, type Attempt, type Mark, type RunRecord, type Solution } from './solution.js';
 
@@ -25,10 +26,8 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
     const race = new Race(attempt);
     while (race.found < RACE_BLOCKS) {
       const action = await actionOf(solution, record, race.next());
-      if (!action) {
-        const advice = solution.failure?.cause === 'talkative' ? `; ${NOTES_ADVICE}` : '';
-        return [{ points: 10, isEarned: false, reason: `At block ${count(race.found)} ${solution.fault}${advice}` }];
-      }
+      if (!action)
+        return [{ points: 10, isEarned: false, reason: `At block ${count(race.found)} ${faultOf(solution)}` }];
       race.decide(action);
     }
     const formulaShare = selfishShare(attempt);
@@ -54,6 +53,30 @@ function markRace(attempt: Attempt & Odds, record: RunRecord): Promise<Mark[]> {
       },
     ];
   });
+}
+
+/**
+ * Runs the program for a race that `use` plays.
+ * @throws CliError if the program fails.
+ */
+export function withMiner<T>(
+  attempt: Attempt & Omit<Odds, 'seed'>,
+  use: (ask: (event: RaceEvent) => Promise<Action>) => Promise<T>,
+): Promise<T> {
+  const record: RunRecord = { hasValidAnswer: false, errorLines: [] };
+  const variables = { ALPHA: `${attempt.alpha}`, GAMMA: `${attempt.gamma}` };
+  return withSolution(attempt, record, { variables }, (solution) =>
+    use(async (event) => {
+      const action = await actionOf(solution, record, event);
+      if (action !== undefined) return action;
+      solution.checkMarkable();
+      throw new CliError(faultOf(solution), EXIT.failed);
+    }),
+  );
+}
+
+function faultOf({ fault, failure }: Solution): string {
+  return failure?.cause === 'talkative' ? `${fault}; ${NOTES_ADVICE}` : `${fault}`;
 }
 
 /** Sends an event to the program and returns its action, or undefined after a fault. */

@@ -1,9 +1,9 @@
 import type { JSX } from 'preact';
 import { rich, t } from '../../../page/model/format.js';
+import { doubleSpendChance } from '../../measure/formulas.js';
 import { MoneyLink } from '../chapter-link.jsx';
 import type { Chapter, Play } from '../chapter.js';
 import { mined } from '../facts.js';
-import { overtakeChance } from '../overtake-chance.js';
 import { Race, RaceControls, ShareChoice } from '../race.jsx';
 import { stopMining } from '../set-up.js';
 import { waitUntil, watchedStep } from '../watched-step.js';
@@ -99,7 +99,8 @@ function howOften(percent: number): string {
   if (percent >= 50) {
     return t('learn.cheating.majority');
   }
-  const against = (confirmations: number): string => timesIn100(overtakeChance(percent / 100, confirmations));
+  const against = (confirmations: number): string =>
+    timesIn100(doubleSpendChance({ share: percent / 100, confirmations, premined: 0 }));
   return t('learn.cheating.howOften', { one: against(1), six: against(6) });
 }
 

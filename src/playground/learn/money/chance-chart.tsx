@@ -2,7 +2,7 @@ import type { Signal } from '@preact/signals';
 import type { JSX } from 'preact';
 import { locale } from '../../../common/text/texts.js';
 import { t } from '../../../page/model/format.js';
-import { overtakeChance } from '../overtake-chance.js';
+import { doubleSpendChance } from '../../measure/formulas.js';
 import { Slider } from '../slider.jsx';
 import './chance-chart.css';
 
@@ -17,7 +17,8 @@ export interface Terms {
 
 /** Shows how often Eve succeeds against a shop that waits for 1, 2, 3 and more confirmations. */
 export function ChanceChart({ share, confirmations, isFixed }: Terms & { readonly isFixed: boolean }): JSX.Element {
-  const chanceAfter = (wait: number): number => overtakeChance(share.value / 100, wait);
+  const chanceAfter = (wait: number): number =>
+    doubleSpendChance({ share: share.value / 100, confirmations: wait, premined: 0 });
   return (
     <section class={isFixed ? 'panel chances is-fixed' : 'panel chances'}>
       <div>

@@ -1,4 +1,5 @@
 import type { KnownBlock } from '../../../page/model/block-store.js';
+import { staleShare } from '../../measure/formulas.js';
 import { miningMs, type Rest } from './rests.js';
 
 export type FoundBlock = Pick<KnownBlock, 'hash' | 'height' | 'miner' | 'receivedMs'>;
@@ -33,11 +34,6 @@ export function tallyOf(blocks: readonly FoundBlock[], chain: ReadonlySet<string
 
 export const stalePercent = ({ stale, found }: Tally): number => Math.round((100 * stale) / Math.max(1, found));
 
-/**
- * Estimates the percentage of stale blocks. After each block of the chain, the miners work on the old tip for the
- * length of the delay, and so find `delayMs / intervalMs` blocks that come too late.
- * @param delayMs the mean time that a block needs to reach a node.
- */
 export function estimatedPercent(delayMs: number, intervalMs: number): number {
-  return Math.round((100 * delayMs) / (delayMs + intervalMs));
+  return Math.round(100 * staleShare(delayMs, intervalMs));
 }
