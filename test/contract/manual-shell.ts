@@ -34,6 +34,7 @@ const NOT_RUN: readonly (readonly [RegExp, string])[] = [
   ],
   [/--prove /, 'needs members: the tests of examples/shipments run these'],
   [/minichain play/, 'starts its own nodes: play.full.spec.ts runs these'],
+  [/minichain measure/, 'needs no cluster: test/integration/measure.full.spec.ts runs these'],
   [/ --mark-all /, 'needs submissions and bubblewrap: the tests of marking run this'],
   [/^npx node examples|\.git\/hooks|commit\.proof/, 'examples.full.spec.ts runs these'],
   [/submit --lines|private\.log/, 'test/integration/log-recipes.full.spec.ts runs these'],

@@ -3,7 +3,7 @@ import { wrapped } from '../../../cli/kit/output/format.js';
 import { csvHeading, csvLine } from '../csv.js';
 import type { Estimate } from '../estimate.js';
 import { EXPERIMENTS, type Experiment, type Row } from '../experiments.js';
-import { fixedValues, modelLine, variedNames, flagOf, type Plan } from './plan.js';
+import { fixedValues, flagOf, modelLine, variedNames, wordOf, type Plan } from './plan.js';
 
 export interface Format {
   /** Precedes the first row. */
@@ -35,8 +35,8 @@ export function tableFormat(plan: Plan, width: number): Format {
   const columnsOf = (row: Row): [heading: string, cell: string, minWidth?: number][] => [
     ...varied.map((name): [string, string, number] => [
       flagOf(name),
-      String(row.values[name]),
-      Math.max(...plan.rows.map((values) => String(values[name]).length)),
+      wordOf(plan.name, name, row.values[name]),
+      Math.max(...plan.rows.map((values) => wordOf(plan.name, name, values[name]).length)),
     ]),
     ['measured', shown(row.measured.value)],
     ['95 % interval', range(row.measured), '00.00 to 100.00'.length],
@@ -59,8 +59,8 @@ export function tableFormat(plan: Plan, width: number): Format {
     const [first, ...others] = earnings?.miners ?? [];
     if (first === undefined || (values['share'] === 0 && values['slow'] === 0)) return '';
     const lines = [
-      `${first.name} has ${shown(first.share)} of the hash rate, and earns ${shown(first.earned.value)} (${range(first.earned)}).`,
-      `Each other miner has ${shown(others[0]!.share)}. They earn ${others.map(({ earned }) => shown(earned.value)).join(', ')}.`,
+      `${first.name} has ${shown(first.share)} % of the hash rate, and earns ${shown(first.earned.value)} % (${range(first.earned)}).`,
+      `Each other miner has ${shown(others[0]!.share)} %. They earn ${others.map(({ earned }) => shown(earned.value)).join(', ')} %.`,
     ];
     return lines.map((line) => wrapped(line, width - 4).replaceAll(/^(?=.)/gm, '    ')).join('');
   };

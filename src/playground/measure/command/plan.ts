@@ -54,13 +54,19 @@ export function flagOf(name: string): string {
   return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }
 
+/** Returns a value as the command line has it. */
+export function wordOf(name: ExperimentName, parameter: string, value: number | undefined): string {
+  const { parameters }: Experiment = EXPERIMENTS[name];
+  return (value === 0 ? parameters[parameter]?.zeroMeans : undefined) ?? String(value);
+}
+
 export function variedNames({ rows }: Plan): string[] {
   return Object.keys(rows[0]!).filter((name) => rows.some((values) => values[name] !== rows[0]![name]));
 }
 
 /** Names a row in a message. */
 export function labelOf(plan: Plan, values: Values): string {
-  const varied = variedNames(plan).map((name) => `${flagOf(name)} ${values[name]}`);
+  const varied = variedNames(plan).map((name) => `${flagOf(name)} ${wordOf(plan.name, name, values[name])}`);
   return varied.length === 0 ? 'this row' : `the row with ${varied.join(' and ')}`;
 }
 
@@ -68,7 +74,7 @@ export function labelOf(plan: Plan, values: Values): string {
 export function fixedValues(plan: Plan): string {
   const varied = variedNames(plan);
   const fixed = Object.entries({ ...plan.rows[0], seed: plan.seed }).filter(([name]) => !varied.includes(name));
-  return `With ${fixed.map(([name, value]) => `${flagOf(name)} ${value}`).join(', ')}`;
+  return `With ${fixed.map(([name, value]) => `${flagOf(name)} ${wordOf(plan.name, name, value)}`).join(', ')}`;
 }
 
 export function modelLine({ name }: Plan): string {
