@@ -52,22 +52,23 @@ it.each(examples)('the manual shows what $command prints', async ({ command, sho
 
 it('Ctrl-C keeps the finished rows, also in the chart', async () => {
   const cwd = temporaryDirectory();
-  const child = start('double-spend --share 0.1 --trials 10,25000 --csv --chart chart.svg', cwd);
+  const child = start('double-spend --share 0.1 --trials 1000,20000,10 --threads 3 --csv --chart chart.svg', cwd);
+  // The third row has long finished by then, but waits for the second.
   await waitFor('the first row is there', () => child.output.includes('\n0.1,3,'));
   child.process.kill('SIGINT');
   expect(await child.code).toBe(1);
-  expect(child.output).toMatch(/\n0\.1,3,1,1,0,0,10,1,.*\nminichain: stopped after 1 of 2 rows\n$/);
-  expect(readFileSync(join(cwd, 'chart.svg'), 'utf8').match(/<circle /g)).toHaveLength(1);
+  expect(child.output).toMatch(/,0,1000,1,.*\n0\.1,3,1,1,0,0,10,1,.*\nminichain: stopped after 2 of 3 rows\n$/);
+  expect(readFileSync(join(cwd, 'chart.svg'), 'utf8').match(/<circle /g)).toHaveLength(2);
 });
 
 describe.skipIf(python.isMissing)(`a strategy${python.note}`, () => {
-  const ROW = 'selfish --share 0.4 --honest 2 --eve-delay 1 --blocks 1000 --json';
+  const ROW = 'selfish --share 0.35 --honest 2 --eve-delay 1 --blocks 1000 --json';
 
   it('that solves the assignment gets exactly the row of the built-in one, and the measured gamma', async () => {
     const own = start(ROW, folderWith(SELFISH), '--strategy', 'python3 selfish.py');
     const builtIn = start(ROW, '.');
     expect(await Promise.all([own.code, builtIn.code])).toEqual([0, 0]);
-    expect(own.output).toBe(`| odds 0.4 0.5\n${builtIn.output}`);
+    expect(own.output).toBe(`| odds 0.35 0.5\n${builtIn.output}`);
     expect(leftIn(own.temporary)).toEqual([]);
   });
 

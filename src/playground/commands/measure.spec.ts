@@ -12,6 +12,7 @@ it.each([
   ['double-spend --share 0.1,0.49', 'the row with share 0.49 would store about'],
   [`double-spend --confirmations ${many} --premined ${many}`, '8,000 rows, and the limit is 1,000'],
   ['selfish --blocks 200', 'from 1000 to'],
+  ['selfish --share 0.45', 'needs --blocks 8000 or more'],
   ['selfish --seconds 5', 'has no effect without --strategy'],
   ['selfish --strategy true --interval 5', 'a strategy knows only two branches: give shorter delays, or --interval 10'],
   ['stale --share equal,0.3 --blocks 100000', 'the row with interval 1 and share equal would store about 1,000,000'],

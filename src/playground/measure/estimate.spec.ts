@@ -8,6 +8,7 @@ it("gives Wilson's interval, as Newcombe (1998) prints it", () => {
     Object.values(proportion(successes, trials)).map((value: number) => value.toFixed(4));
   expect(rounded(81, 263)).toEqual(['0.3080', '0.2553', '0.3662']);
   expect(rounded(0, 20)).toEqual(['0.0000', '0.0000', '0.1611']);
+  expect(proportion(100, 100).high).toBe(1);
 });
 
 it('claims nothing from a short series, and no certainty from one without a true value', () => {

@@ -18,7 +18,8 @@ export function proportion(successes: number, trials: number): Estimate {
   const scale = 1 + Z ** 2 / trials;
   const centre = (value + Z ** 2 / (2 * trials)) / scale;
   const half = (Z * Math.sqrt((value * (1 - value)) / trials + Z ** 2 / (4 * trials ** 2))) / scale;
-  return { value, low: Math.max(0, centre - half), high: Math.min(1, centre + half) };
+  // At either end, rounding could leave the value itself outside.
+  return { value, low: value === 0 ? 0 : centre - half, high: value === 1 ? 1 : centre + half };
 }
 
 /** The mean of a series whose neighbours depend on each other. Its interval is unbounded while the series is short. */

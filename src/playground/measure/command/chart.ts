@@ -1,5 +1,6 @@
 // Draws each measurement as a dot with its interval, and each formula as a line through its values for the rows.
-import type { Experiment, Row } from '../experiments.js';
+import { EXPERIMENTS, type Experiment, type Row } from '../experiments.js';
+import { fixedValues, flagOf, modelLine, variedNames, wordOf, type Plan } from './plan.js';
 
 const [WIDTH, HEIGHT] = [760, 460];
 const PLOT = { left: 70, right: 730, top: 100, bottom: 380 };
@@ -11,18 +12,14 @@ const COLOURS = ['#0072b2', '#d55e00', '#009e73', '#cc79a7', '#e69f00', '#56b4e9
 const DASHES = ['none', '6 4'];
 
 /**
- * @param varied the parameters that differ between the rows. The one with the most values is the x axis, and each
- * combination of the others has its own colour.
- * @param notes lines to print below the chart.
+ * The parameter with the most values is the x axis. Each combination of the others has its own colour.
+ * @param rows those of the plan that have finished.
  */
-export function chartOf(
-  experiment: Experiment,
-  rows: readonly Row[],
-  varied: readonly string[],
-  notes: readonly string[],
-): string {
+export function chartOf(plan: Plan, rows: readonly Row[]): string {
+  const experiment: Experiment = EXPERIMENTS[plan.name];
+  const notes = [fixedValues(plan), modelLine(plan)];
   const valuesOf = (name: string): number[] => [...new Set(rows.map(({ values }) => values[name]!))];
-  const byCount = varied.toSorted((a, b) => valuesOf(b).length - valuesOf(a).length);
+  const byCount = variedNames(plan).toSorted((a, b) => valuesOf(b).length - valuesOf(a).length);
   const [axis = Object.keys(experiment.parameters)[0]!, ...others] = byCount;
   const xs = valuesOf(axis);
   const x = scaleOf(Math.min(...xs), Math.max(...xs));
@@ -35,7 +32,7 @@ export function chartOf(
   const series = [
     ...Map.groupBy(
       rows.toSorted((a, b) => a.values[axis]! - b.values[axis]!),
-      ({ values }) => others.map((name) => `${name} ${values[name]}`).join(', '),
+      ({ values }) => others.map((name) => `${flagOf(name)} ${wordOf(plan.name, name, values[name])}`).join(', '),
     ),
   ].map(([label, points], i) => ({ label, points, colour: COLOURS[i % COLOURS.length]! }));
 
@@ -70,7 +67,7 @@ export function chartOf(
       `<path d="M${PLOT.left} ${y(tick / factor)}H${PLOT.right}" stroke="#ddd"/>`,
       text(PLOT.left - 6, y(tick / factor) + 4, `${tick} ${experiment.unit}`, 'text-anchor="end"'),
     ]),
-    ...xs.map((value) => text(x(value), PLOT.bottom + 18, String(value), 'text-anchor="middle"')),
+    ...xs.map((value) => text(x(value), PLOT.bottom + 18, wordOf(plan.name, axis, value), 'text-anchor="middle"')),
     text((PLOT.left + PLOT.right) / 2, PLOT.bottom + 38, experiment.parameters[axis]!.doc, 'text-anchor="middle"'),
     ...drawn,
     ...notes.map((note, i) => text(PLOT.left, PLOT.bottom + 58 + 14 * i, note, 'font-size="11" fill="#555"')),

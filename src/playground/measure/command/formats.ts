@@ -62,6 +62,7 @@ export function tableFormat(plan: Plan, width: number): Format {
       `${first.name} has ${shown(first.share)} % of the hash rate, and earns ${shown(first.earned.value)} % (${range(first.earned)}).`,
       `Each other miner has ${shown(others[0]!.share)} %. They earn ${others.map(({ earned }) => shown(earned.value)).join(', ')} %.`,
     ];
+    if (values['share'] !== 0) lines.push('The formula assumes small miners, so it is too high with a big one.');
     return lines.map((line) => wrapped(line, width - 4).replaceAll(/^(?=.)/gm, '    ')).join('');
   };
   return {

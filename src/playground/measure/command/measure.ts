@@ -6,7 +6,7 @@ import { widthOf, type Terminal } from '../../../cli/kit/output/terminal.js';
 import { EXPERIMENTS, type Row } from '../experiments.js';
 import { chartOf } from './chart.js';
 import { csvFormat, jsonFormat, tableFormat } from './formats.js';
-import { checkTwoBranches, fixedValues, labelOf, modelLine, variedNames, type Plan } from './plan.js';
+import { checkTwoBranches, labelOf, modelLine, type Plan } from './plan.js';
 import { measureRows, type Listener } from './threads.js';
 
 export interface MeasureOptions {
@@ -60,20 +60,19 @@ export async function measure(
       for (let next = finished.get(printed.length); next !== undefined; next = finished.get(printed.length))
         print(next);
     },
-    async withStrategy(index, odds, use) {
+    async withStrategy(odds, use, ended) {
       const { withMiner } = await import('../../assignments/selfish-miner.js');
       const attempt = { command: strategy ?? '', commandOption: '--strategy', folder: '.', showsStderr: true };
-      return withMiner({ ...attempt, ...odds, seconds: options.seconds, terminal, signal }, use).catch(
-        (error: unknown) => {
-          if (!(error instanceof CliError)) throw error;
-          throw new CliError(
-            `the strategy failed in ${labelOf(plan, plan.rows[index]!)}: ${printable(error.message)}`,
-            EXIT.failed,
-          );
-        },
-      );
+      return withMiner({ ...attempt, ...odds, seconds: options.seconds, terminal, signal: ended }, use);
+    },
+    failureOf(index, error) {
+      const what = error instanceof CliError ? 'the strategy' : 'the experiment';
+      const where = labelOf(plan, plan.rows[index]!);
+      return new CliError(`${what} failed in ${where}: ${printable(error.message)}`, EXIT.failed, { cause: error });
     },
   };
+  // Each running strategy listens for the end of this process.
+  process.setMaxListeners(process.getMaxListeners() + options.threads);
 
   const common = { name, seed, usesLinks: options.links === true, hasStrategy: strategy !== undefined };
   const tasks = plan.rows.map((values) => ({ ...common, values }));
@@ -82,9 +81,7 @@ export async function measure(
   } finally {
     for (const row of plan.rows.flatMap((_, i) => finished.get(i) ?? []).slice(printed.length)) print(row);
     stdout.write(format.ending(printed));
-    if (chart !== undefined && printed.length > 0) {
-      writeOut(chart, chartOf(EXPERIMENTS[name], printed, variedNames(plan), [fixedValues(plan), modelLine(plan)]));
-    }
+    if (chart !== undefined && printed.length > 0) writeOut(chart, chartOf(plan, printed));
   }
   if (printed.length < tasks.length) {
     throw new CliError(`stopped after ${printed.length} of ${plural(tasks.length, 'row')}`, EXIT.failed);

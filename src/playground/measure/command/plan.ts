@@ -13,9 +13,9 @@ export interface Plan {
   readonly seed: number;
 }
 
-/** @throws CliError if the table or one of its rows is too large. */
+/** @throws CliError if the table or one of its rows is too large, or a row too small. */
 export function planOf(name: ExperimentName, given: Readonly<Record<string, readonly number[]>>, seed: number): Plan {
-  const { parameters, size, storedBlocks, maxStoredBlocks }: Experiment = EXPERIMENTS[name];
+  const { parameters, size, minSize, storedBlocks, maxStoredBlocks }: Experiment = EXPERIMENTS[name];
   const rowCount = Object.entries(parameters).reduce(
     (product, [key, { values }]) => product * (given[key] ?? values).length,
     1,
@@ -25,6 +25,8 @@ export function planOf(name: ExperimentName, given: Readonly<Record<string, read
   }
   const plan = { name, rows: combinations(name, given), seed };
   for (const values of plan.rows) {
+    const least = minSize?.(values) ?? 0;
+    if (values[size]! < least) refuse(`${labelOf(plan, values)} needs --${size} ${least} or more for a true interval`);
     const blocks = storedBlocks(values);
     if (blocks <= maxStoredBlocks) continue;
     const fitting = Math.floor((values[size]! * maxStoredBlocks) / blocks);

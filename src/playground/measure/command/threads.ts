@@ -14,7 +14,13 @@ export interface Listener {
   onProgress(index: number, done: number): void;
   onRow(index: number, row: Row): Promise<void>;
   /** Runs the student's program for one row, until `use` is done. */
-  withStrategy(index: number, odds: { alpha: number; gamma: number }, use: (ask: Ask) => Promise<Row>): Promise<Row>;
+  withStrategy(
+    odds: { alpha: number; gamma: number },
+    use: (ask: Ask) => Promise<Row>,
+    ended: AbortSignal,
+  ): Promise<Row>;
+  /** Returns the error to throw for a row that has failed. */
+  failureOf(index: number, error: Error): Error;
 }
 
 /**
@@ -32,7 +38,12 @@ export async function measureRows(
   const queue = tasks.entries();
   const work = async (): Promise<void> => {
     await using thread = new Thread(signal);
-    for (const [index, task] of queue) await listener.onRow(index, await thread.measure(index, task, listener));
+    for (const [index, task] of queue) {
+      const row = await thread.measure(index, task, listener).catch((error: Error) => {
+        throw listener.failureOf(index, error);
+      });
+      await listener.onRow(index, row);
+    }
   };
   const count = Math.min(threads, tasks.length);
   await Promise.all(Array.from({ length: count }, () => work().catch((error: unknown) => failed.abort(error))));
@@ -44,7 +55,7 @@ class Thread implements AsyncDisposable {
   readonly #ended = new Promise((resolve) => this.#worker.once('exit', resolve));
   readonly #messages: AsyncIterator<unknown[]>;
 
-  constructor(signal: AbortSignal) {
+  constructor(private readonly signal: AbortSignal) {
     // An error that comes after the signal has no reader.
     this.#worker.on('error', () => undefined);
     this.#messages = on(this.#worker, 'message', { signal });
@@ -55,7 +66,7 @@ class Thread implements AsyncDisposable {
       for (;;) {
         const [message] = (await this.#messages.next()).value as [FromThread];
         if (message.kind === 'row') return message.row;
-        if (message.kind === 'odds') return listener.withStrategy(index, message, serve);
+        if (message.kind === 'odds') return listener.withStrategy(message, serve, this.signal);
         if (message.kind === 'progress') listener.onProgress(index, message.done);
         else this.#post(await ask!(message.event));
       }

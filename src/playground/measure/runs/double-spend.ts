@@ -114,7 +114,8 @@ function drawRace(rules: Required<RaceRules>, luck: SeededRandom): Finder[] {
   while (lengths.eve < premined) add('eve');
   // Time is counted in the honest miners' blocks here. Only Eve's blocks come by chance.
   const gap = (): number => (-Math.log(1 - luck.next()) * (1 - share)) / share;
-  while (isSteady && lengths.honest < confirmations) {
+  const onTime = isSteady ? confirmations : 0;
+  while (lengths.honest < onTime) {
     for (let time = gap(); time < 1; time += gap()) add('eve');
     add('honest');
   }
