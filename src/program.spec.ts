@@ -31,6 +31,7 @@ const NO_JSON = [
   'token remove',
   'wallet',
   'cluster',
+  'measure',
   'completion',
   'member',
   'erase',

@@ -318,7 +318,7 @@ const CALLS: { readonly [M in Method]: (client: MinichainClient) => unknown } = 
   headers: (client) => client.headers({ from: 0, limit: 1 }),
   allHeaders: (client) => client.allHeaders(),
   headerFile: (client) => client.headerFile(),
-  forks: (client) => client.forks({ from: 0, to: 1, limit: 1 }),
+  forks: (client) => client.forks({ from: 0, to: 1, limit: 1, runs: false }),
   block: (client) => client.block(ID),
   blockBytes: (client) => client.blockBytes(12),
   transaction: (client) => client.transaction(ID),
