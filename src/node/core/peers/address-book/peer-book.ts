@@ -44,6 +44,8 @@ const MAX_SILENCE_MS = 7 * 24 * 60 * 60 * 1000;
 @Injectable()
 export class PeerBook {
   readonly #entries = new Map<string, Entry>();
+  /** The bootstrap addresses, and those that their names resolve to. Each has an entry. */
+  readonly #bootstrap = new Set<string>();
   readonly #own = new SeenCache(MAX_OWN);
   /** Addresses that are never stored. */
   readonly #temporary = new SeenCache(MAX_TEMPORARY);
@@ -72,6 +74,7 @@ export class PeerBook {
       const entry = this.#entries.get(address);
       if (entry === undefined) this.#add(address, 'bootstrap');
       else entry.source = 'bootstrap';
+      this.#bootstrap.add(address);
     }
     this.#protectedPeers = store.loadProtectedPeers();
     this.#undialledProtected = new Set(this.#protectedPeers.filter((address) => this.#entries.has(address)));
@@ -105,13 +108,18 @@ export class PeerBook {
    */
   isReserved(address: string): boolean {
     if (this.#only !== undefined) return this.#only.has(address);
-    const entry = this.#entries.get(address);
-    return entry?.source === 'bootstrap' || entry?.isSeed === true || this.#protectedPeers.includes(address);
+    return this.#bootstrap.has(address) || this.#protectedPeers.includes(address);
+  }
+
+  /** Reports whether `due` would return a reserved address. Unlike `due`, it does not read the whole book. */
+  hasReservedDue(isUnwanted: (entry: KnownAddress) => boolean): boolean {
+    const now = this.clock.monotonicMs();
+    return this.#reservedEntries().some((entry) => entry.nextDialMs <= now && !isUnwanted(entry));
   }
 
   /** Reports whether this key was the last one seen at the address of a bootstrap node or a protected peer. */
   isReservedKey(key: KeyId): boolean {
-    return this.#reservedEntries().some((entry) => entry.key === key);
+    return this.#reservedNodes().some((entry) => entry.key === key);
   }
 
   /**
@@ -119,7 +127,7 @@ export class PeerBook {
    */
   countAbsentReserved(isConnected: (key: KeyId) => boolean): number {
     const fullAfterMs = this.clock.monotonicMs() - FULL_MS;
-    const nodes = this.#reservedEntries().filter(
+    const nodes = this.#reservedNodes().filter(
       ({ key, fullAtMs = -Infinity }) => fullAtMs < fullAfterMs && (key === undefined || !isConnected(key)),
     );
     return new Set(nodes.map(({ key, address }) => key ?? address)).size;
@@ -142,11 +150,12 @@ export class PeerBook {
 
   /** Adds an address that a bootstrap name resolves to. Only the overall limit applies. Returns the same as `learn`. */
   learnSeed(address: string): boolean {
-    const known = this.#entries.get(address);
-    if (known !== undefined) known.isSeed = true;
-    if (!this.#isNew(address) || !this.#ensureCapacity(undefined, undefined)) return false;
-    this.#add(address, 'learnt').isSeed = true;
-    return true;
+    const isAdded = this.#isNew(address) && this.#ensureCapacity(undefined, undefined);
+    const entry = isAdded ? this.#add(address, 'learnt') : this.#entries.get(address);
+    if (entry === undefined) return false;
+    entry.isSeed = true;
+    this.#bootstrap.add(address);
+    return isAdded;
   }
 
   /**
@@ -327,7 +336,12 @@ export class PeerBook {
   }
 
   #reservedEntries(): Entry[] {
-    return [...this.#entries.values()].filter((entry) => !entry.leadsElsewhere && this.isReserved(entry.address));
+    const addresses = this.#only ?? new Set([...this.#bootstrap, ...this.#protectedPeers]);
+    return [...addresses].map((address) => this.#entries.get(address)).filter((entry) => entry !== undefined);
+  }
+
+  #reservedNodes(): Entry[] {
+    return this.#reservedEntries().filter(({ leadsElsewhere }) => !leadsElsewhere);
   }
 
   #isNew(address: string): boolean {
@@ -350,6 +364,7 @@ export class PeerBook {
 
   #forget(address: string): void {
     if (this.#only?.has(address)) return;
+    this.#bootstrap.delete(address);
     if (this.#entries.delete(address)) this.store.deleteAddress(address);
   }
 

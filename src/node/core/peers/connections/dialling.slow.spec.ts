@@ -1,9 +1,10 @@
 import { pino } from 'pino';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { onHostNetwork, type HostNetwork } from '../../../../../test/support/host-network.js';
 import { GOOD_LINK, type MemoryNetwork } from '../../../../playground/simulation/memory-network.js';
 import type { PeersHost } from '../../../../../test/support/peers-host.js';
 import type { VirtualClock } from '../../../../playground/simulation/virtual-clock.js';
+import { PeerBook } from '../address-book/peer-book.js';
 
 const MINUTE_MS = 60_000;
 
@@ -29,6 +30,17 @@ describe('Dialling', () => {
     await clock.advance(MINUTE_MS);
     const peers = host.peers.views.list().filter(({ connected }) => connected);
     expect(peers.map(({ learntFrom }) => learntFrom)).toEqual([undefined, 'hub', 'hub']);
+  });
+
+  it('does not search the book while all its outbound slots are taken', async () => {
+    const hub = await openStar(6);
+    const host = open('10.0.2.1', { bootstrap: [hub.address], maxOutbound: 1 });
+    await clock.advance(MINUTE_MS / 2);
+    const searches = vi.spyOn(PeerBook.prototype, 'due');
+    onTestFinished(() => searches.mockRestore());
+    await clock.advance(MINUTE_MS / 2);
+    expect(outbound(host)).toEqual(['hub']);
+    expect(searches.mock.calls.filter(([, room = 0]) => room <= 0)).toHaveLength(0);
   });
 
   it('spreads newcomers that have learnt the same addresses over different peers', async () => {

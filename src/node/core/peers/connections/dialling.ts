@@ -93,7 +93,11 @@ export class Dialling {
     if (this.#stopped || this.chain.branches.isChoosing) return;
     const { book, seeds, scoring } = this;
     const [limit, reservedLimit] = [this.#dialLimit(false), this.#dialLimit(true)];
-    for (const { address, key } of book.due((entry) => this.#isUnwanted(entry), limit - this.#addresses.size)) {
+    const room = limit - this.#addresses.size;
+    const isUnwanted = (entry: KnownAddress): boolean => this.#isUnwanted(entry);
+    // The usual state of a connected node. It is polled often, so it must not cost a pass over the whole book.
+    if (room <= 0 && !book.hasReservedDue(isUnwanted)) return;
+    for (const { address, key } of book.due(isUnwanted, room)) {
       if (this.#addresses.size >= (book.isReserved(address) ? reservedLimit : limit)) return;
       if (scoring.isBanned(key, hostOf(address)) || this.#isRangeFull(address)) continue;
       if (!seeds.mustLookUp(address)) {
