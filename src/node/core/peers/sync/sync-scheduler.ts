@@ -105,9 +105,9 @@ export class SyncScheduler {
    */
   get hasBetterPeer(): boolean {
     for (const peer of this.peers.all) {
-      const isBetter = peer.tip.chainWork > this.chain.tip.chainWork;
+      if (peer.tip.chainWork <= this.chain.tip.chainWork) continue;
       const isCredible = this.#chooser.isPromising(peer) && this.#unbacked.countAgainst(peer) < MAX_FAILURES;
-      if (isBetter && isCredible && this.#isWorthwhile(peer)) return true;
+      if (isCredible && this.#isWorthwhile(peer)) return true;
     }
     return false;
   }
