@@ -1,6 +1,7 @@
 import { removableDirectory } from '../support/removable-directory.js';
 import type { Contender, Delivery } from './contenders/contender.js';
-import { Litecoin, litecoinVersion } from './contenders/litecoin.js';
+import { Litecoin } from './contenders/litecoin.js';
+import { litecoinVersion } from './contenders/litecoin-daemons.js';
 import { Minichain } from './contenders/minichain.js';
 import { unlessInterrupted } from './interruption.js';
 import { median, percentile, type Report, type Row } from './report.js';

@@ -38,6 +38,7 @@ const LONG = new Set([
   'growth',
   'history',
   'light-wallet',
+  'measure',
   'private-records',
   'scaling',
   'soak',

@@ -1,6 +1,7 @@
 import type { NodeProcess } from '../../support/node-process.js';
 import { SeededRandom } from '../../../src/playground/simulation/seeded-random.js';
-import { Litecoin, litecoinVersion } from '../contenders/litecoin.js';
+import { Litecoin } from '../contenders/litecoin.js';
+import { litecoinVersion } from '../contenders/litecoin-daemons.js';
 import type { Row } from '../report.js';
 import { compare, count } from './compare.js';
 import { LENGTHS, generateChain, randomText } from './inputs.js';

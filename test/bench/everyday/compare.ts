@@ -27,7 +27,7 @@ export async function compare(comparison: Comparison): Promise<[wall: Row, cpu: 
   const samples = { subject: [] as Sample[], baseline: [] as Sample[] };
   for (let round = 0; round < rounds; round++) {
     for (const side of round % 2 === 0 ? (['baseline', 'subject'] as const) : (['subject', 'baseline'] as const)) {
-      samples[side].push(await measure(comparison[side], repeats));
+      samples[side].push(await timesPerRun(comparison[side], repeats));
     }
   }
   const summary = (key: keyof Sample): Omit<Row, 'label'> => ({
@@ -49,7 +49,8 @@ export function count(size: number): string {
   return size.toLocaleString('en');
 }
 
-async function measure(action: Action, repeats: number): Promise<Sample> {
+/** Returns the mean times of one run. The CPU time is that of all child processes. */
+export async function timesPerRun(action: Action, repeats: number): Promise<Sample> {
   const [beforeMs, startMs] = [cpuMsBelow(process.pid), performance.now()];
   for (let run = 0; run < repeats; run++) await action();
   return { wallMs: (performance.now() - startMs) / repeats, cpuMs: (cpuMsBelow(process.pid) - beforeMs) / repeats };

@@ -18,7 +18,7 @@ import { Testbed } from './testbed.js';
 /** Each trial spends a reward of the trial before it, so the rewards must never end. */
 const COINS = { COINS_ENABLED: true, COINS_MATURITY: 1, COINS_HALVING_INTERVAL: 10_000_000 };
 
-type Finder = 'eve' | 'honest';
+export type Finder = 'eve' | 'honest';
 
 /** How one side mines, and how its blocks reach the shop's node. Each reward goes to Eve, for her next trial. */
 interface Side {
@@ -28,7 +28,7 @@ interface Side {
 
 export async function doubleSpend(values: ValuesOf<'double-spend'>, run: Run): Promise<Result> {
   const rules = raceRulesOf(values);
-  await using testbed = new Testbed({ seed: run.seed, idle: run.runsIdleTime ? 'run' : 'skip', settings: COINS });
+  await using testbed = new Testbed({ seed: run.seed, idle: 'skip', settings: COINS });
   const [shop, evesNode] = await testbed.addAll(run.usesLinks ? ['shop', 'eve'] : ['shop']);
   const { chain } = shop!;
   const eve = practiceWallet('eve');
@@ -103,7 +103,7 @@ function byMiner(testbed: Testbed, node: CoreNode, owner: Buffer): Side {
 }
 
 /** Draws who finds each block, until Eve publishes or gives up. Links are taken to have no delay. */
-function drawRace(rules: Required<RaceRules>, luck: SeededRandom): Finder[] {
+export function drawRace(rules: Required<RaceRules>, luck: SeededRandom): Finder[] {
   const { share, confirmations, premined, lead, giveUp, isSteady } = rules;
   const finders: Finder[] = [];
   const lengths = { eve: 0, honest: 0 };
