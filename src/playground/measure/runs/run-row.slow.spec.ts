@@ -50,7 +50,10 @@ describe('selfish', () => {
     expect(await measure('selfish', given)).toEqual(row);
   });
 
-  it("tells a strategy enough to keep count of both branches, as in the assignment's protocol", async () => {
+  it.each([
+    ['that of the paper', false],
+    ['one that abandons its ties', true],
+  ])('tells a strategy enough to keep count of both branches, as the assignment does: %s', async (_, abandons) => {
     const seen = { yours: 0, wrong: 0, gamma: 0 };
     const withStrategy: RunOptions['withStrategy'] = ({ gamma }, use) => {
       seen.gamma = gamma;
@@ -60,8 +63,13 @@ describe('selfish', () => {
         else if (event.on === 'theirs') race.others += 1;
         else [race.own, race.others, seen.yours] = [race.own - race.others, 1, seen.yours + 1];
         if (race.own !== lengths.own || race.others !== lengths.others) seen.wrong += 1;
+        const isAbandoned = abandons && event.found === 'you' && race.others > 0;
         const action =
-          race.own < race.others ? 'give-up' : race.others > 0 && race.own - race.others < 2 ? 'publish' : 'keep';
+          isAbandoned || race.own < race.others
+            ? 'give-up'
+            : race.others > 0 && race.own - race.others < 2
+              ? 'publish'
+              : 'keep';
         race.decide(action);
         return action;
       });

@@ -22,10 +22,11 @@ export async function selfish(values: ValuesOf<'selfish'>, run: Run): Promise<Re
   if (run.withStrategy === undefined) return race(values, run, eyalSirer);
   const earlier = await race({ ...values, ...GAMMA_RUN }, { ...run, seed: run.seed + 1, report() {} }, eyalSirer);
   const odds = { alpha: values.share, gamma: earlier.details['gamma']! };
-  return run.withStrategy(odds, (strategy) => race(values, run, strategy));
+  return run.withStrategy(odds, (strategy) => race(values, run, strategy, odds.gamma));
 }
 
-async function race(values: ValuesOf<'selfish'>, run: Run, strategy: Strategy): Promise<Result> {
+/** @param earlierGamma stands in for gamma if the race has no tie. */
+async function race(values: ValuesOf<'selfish'>, run: Run, strategy: Strategy, earlierGamma = 0): Promise<Result> {
   const { share, honest, delay, eveDelay, interval, blocks } = values;
   await using testbed = new Testbed({ seed: run.seed, idle: run.runsIdleTime ? 'run' : 'skip' });
   const names = Array.from({ length: honest }, (_, i) => `honest-${i + 1}`);
@@ -44,7 +45,10 @@ async function race(values: ValuesOf<'selfish'>, run: Run, strategy: Strategy): 
     const fork = findForkPoint(tip, eve.best).height;
     const lengths = { own: tip.height - fork, others: eve.best.height - fork };
     const action = await strategy(event, lengths);
-    if (action === 'give-up') eve.branch.startAt(eve.best);
+    if (action === 'give-up') {
+      eve.branch.startAt(eve.best);
+      rival = undefined;
+    }
     if (action !== 'publish') return;
     for (const hash of eve.publish()) found.publish(hash);
     isNewTie = event.found === 'others' && lengths.own === lengths.others;
@@ -64,7 +68,7 @@ async function race(values: ValuesOf<'selfish'>, run: Run, strategy: Strategy): 
   let followers = 0;
   const result = (): Result => ({
     measured: seriesShare(found.verdicts().flatMap(({ miner, isKept }) => (isKept ? miner === 'eve' : []))),
-    details: { gamma: ties === 0 ? 0 : followers / ties, ties },
+    details: { gamma: ties === 0 ? earlierGamma : followers / ties, ties },
     sample: found.sample(),
   });
   const rates = [...miners.map(() => (1 - share) / honest), share].map((part) => part / (1_000 * interval));

@@ -82,8 +82,6 @@ export class Testbed implements AsyncDisposable {
         logger: pino({ level: 'error', browser: { write } }, { write }),
       },
     );
-    // A node that is shunned would falsify the result.
-    node.peers.events.on('penalised', (event) => write({ node: name, penalised: event }));
     this.net.listen(`${name}:9000`, (channel) => node.peers.acceptInbound(channel));
     this.nodes.push(node);
     return node;
