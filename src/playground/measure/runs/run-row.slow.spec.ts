@@ -53,16 +53,19 @@ describe('selfish', () => {
   it.each([
     ['that of the paper', false],
     ['one that abandons its ties', true],
-  ])('tells a strategy enough to keep count of both branches, as the assignment does: %s', async (_, abandons) => {
+  ])('tells a strategy its lead, and reports a block on its branch only in a tie: %s', async (_, abandons) => {
     const seen = { yours: 0, wrong: 0, gamma: 0 };
     const withStrategy: RunOptions['withStrategy'] = ({ gamma }, use) => {
       seen.gamma = gamma;
       const race = new Race({ alpha: 0, gamma: 0, seed: 0 });
+      let isTie = false;
       return use((event, lengths) => {
         if (event.found === 'you') race.own += 1;
         else if (event.on === 'theirs') race.others += 1;
         else [race.own, race.others, seen.yours] = [race.own - race.others, 1, seen.yours + 1];
-        if (race.own !== lengths.own || race.others !== lengths.others) seen.wrong += 1;
+        // If the others build on a block that Eve has abandoned, both real branches are longer than the protocol says.
+        if (race.own - race.others !== lengths.own - lengths.others) seen.wrong += 1;
+        if (event.found === 'others' && event.on === 'yours' && !isTie) seen.wrong += 1;
         const isAbandoned = abandons && event.found === 'you' && race.others > 0;
         const action =
           isAbandoned || race.own < race.others
@@ -70,7 +73,8 @@ describe('selfish', () => {
             : race.others > 0 && race.own - race.others < 2
               ? 'publish'
               : 'keep';
-        race.decide(action);
+        if (event.found === 'others') isTie = action === 'publish' && race.own === race.others;
+        if (race.decide(action)) isTie = false;
         return action;
       });
     };
