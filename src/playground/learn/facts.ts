@@ -3,21 +3,25 @@ import { undefinedIfMissing } from '../../client/minichain-error.js';
 import type { StoredBlock } from '../../client/answers.js';
 import { request } from '../../page/model/rest.js';
 import type { Fact } from './chapter.js';
-import { branchOf, isTie, liveNodes, type LiveNode, type Place } from './world.js';
+import { branchOf, isTie, liveNodes, readBlockOf, type LiveNode, type Place } from './world.js';
 
 type Nodes = readonly LiveNode[];
 
 /** Each node's chain has the entry or payment, in a block that matches `place`. */
 export function mined(id: string, place: Partial<Place> = {}, nodes: Nodes = liveNodes()): Fact {
   return atEach(nodes, async (node) => {
-    const block = await placeAt(node, id);
-    return block != null && block.hash === (place.hash ?? block.hash) && block.index === (place.height ?? block.index);
+    const block = await readBlockOf(node, id);
+    return (
+      block !== undefined &&
+      block.hash === (place.hash ?? block.hash) &&
+      block.height === (place.height ?? block.height)
+    );
   });
 }
 
 /** No node's chain has the entry or payment. */
 export function notMined(id: string, nodes: Nodes = liveNodes()): Fact {
-  return atEach(nodes, async (node) => (await placeAt(node, id)) == null);
+  return atEach(nodes, async (node) => (await readBlockOf(node, id)) === undefined);
 }
 
 /** Each node's chain has the block. */
@@ -53,10 +57,6 @@ export function endsAt(node: LiveNode, height: number): Fact {
 
 function atEach(nodes: Nodes, holds: (node: LiveNode) => Promise<boolean>): Fact {
   return async () => nodes.length > 0 && (await Promise.all(nodes.map(holds))).every(Boolean);
-}
-
-async function placeAt({ url }: LiveNode, id: string): Promise<{ hash: string; index: number } | null | undefined> {
-  return (await request(url, 'GET /transactions/:id', { params: { id } }).catch(undefinedIfMissing))?.block;
 }
 
 function storedAt({ url }: LiveNode, hash: string): Promise<StoredBlock | undefined> {

@@ -8,7 +8,7 @@ import { arrange, expectDown } from './arrange.js';
 import type { Mining } from './chapter.js';
 import { changedSettings } from './losses.js';
 import { takeLab } from './ownership.js';
-import { branchOf, isTie, liveNodes, mineAt, shownTips } from './world.js';
+import { bestOf, branchOf, isTie, liveNodes, mineAt, shownTips } from './world.js';
 import { until } from './until.js';
 
 const GIVE_UP_MS = 60_000;
@@ -53,7 +53,7 @@ async function settle(): Promise<boolean> {
   const nodes = liveNodes();
   if (nodes.length === 0) return false;
   const branches = await Promise.all(nodes.map(branchOf));
-  const best = branches.reduce((one, other) => (other.work > one.work ? other : one));
+  const best = bestOf(branches);
   const shown = shownTips();
   // A peer outside the lab cannot be asked, so only its tip and height are known.
   const hasRival = shown.some((tip) => tip?.height === best.height && tip.hash !== best.tip);

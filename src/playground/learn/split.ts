@@ -4,7 +4,7 @@ import { arrange } from './arrange.js';
 import type { Fact } from './chapter.js';
 import { followed, notFollowed } from './facts.js';
 import { mineLike } from './set-up.js';
-import { branchOf, isTie, liveNodes, type Branch, type LiveNode } from './world.js';
+import { bestOf, branchOf, isTie, liveNodes, type Branch, type LiveNode } from './world.js';
 
 /** A value for each side of a split. */
 export interface Sides<T> {
@@ -64,6 +64,6 @@ export class Split {
     const others = liveNodes().filter(({ nodeId }) => nodeId !== this.alone.nodeId);
     const [alone, branches] = await Promise.all([branchOf(this.alone), Promise.all(others.map(branchOf))]);
     // The newest block may still be on its way to the other nodes of its side.
-    return { alone, rest: branches.reduce((one, other) => (other.work > one.work ? other : one), NO_BRANCH) };
+    return { alone, rest: bestOf([NO_BRANCH, ...branches]) };
   }
 }

@@ -1,4 +1,5 @@
 import type { Acknowledgement } from '../../client/answers.js';
+import { undefinedIfMissing } from '../../client/minichain-error.js';
 import type { NodeTip } from '../../common/chain-words/network-sentence.js';
 import { t } from '../../page/model/format.js';
 import { home, nodes, nodeTips } from '../../page/model/network.js';
@@ -60,12 +61,17 @@ export async function mineAt({ url }: LiveNode, blocks = 1): Promise<Place> {
 }
 
 /**
- * Returns the block in the node's active chain that contains the entry, or undefined if there is none or the node does
- * not respond.
+ * Returns the block in the node's active chain that contains the entry, or undefined if there is none.
+ * @throws MinichainError
  */
-export async function blockOf({ url }: LiveNode, id: string): Promise<Place | undefined> {
-  const status = await request(url, 'GET /transactions/:id', { params: { id } }).catch(() => undefined);
+export async function readBlockOf({ url }: LiveNode, id: string): Promise<Place | undefined> {
+  const status = await request(url, 'GET /transactions/:id', { params: { id } }).catch(undefinedIfMissing);
   return status?.block == null ? undefined : { hash: status.block.hash, height: status.block.index };
+}
+
+/** Like `readBlockOf`, but also returns undefined if the node does not respond. */
+export function blockOf(node: LiveNode, id: string): Promise<Place | undefined> {
+  return readBlockOf(node, id).catch(() => undefined);
 }
 
 /**
@@ -92,6 +98,11 @@ export interface Branch {
 export async function branchOf({ url }: LiveNode): Promise<Branch> {
   const { tip, height, chainWork } = await request(url, 'GET /status', {});
   return { tip, height, work: BigInt(`0x${chainWork}`) };
+}
+
+/** Returns the first of the branches with the most work. There must be at least one. */
+export function bestOf(branches: readonly Branch[]): Branch {
+  return branches.reduce((one, other) => (other.work > one.work ? other : one));
 }
 
 /** Reports whether several different branches have the most work, so that only a further block can decide. */

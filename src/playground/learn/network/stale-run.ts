@@ -9,7 +9,7 @@ import type { Fact } from '../chapter.js';
 import { followed } from '../facts.js';
 import { mineLike } from '../set-up.js';
 import { waitUntil } from '../watched-step.js';
-import { branchOf, isTie, mineAt } from '../world.js';
+import { bestOf, branchOf, isTie, mineAt } from '../world.js';
 import { answerOf } from './answer-of.js';
 import { readTally } from './read-tally.js';
 import { miningMs, watchRests, type Rest } from './rests.js';
@@ -114,7 +114,7 @@ function agreedHeight(ended: AbortSignal): Promise<number> {
   return answerOf(async () => {
     const nodes = labNodes.peek();
     const branches = await Promise.all(nodes.map(branchOf));
-    const best = branches.reduce((one, other) => (other.work > one.work ? other : one));
+    const best = bestOf(branches);
     if (isTie(branches) && !ended.aborted) await mineAt(nodes[branches.indexOf(best)]!);
     return branches.every(({ tip }) => tip === best.tip) ? best.height : undefined;
   }, ended);
