@@ -1,6 +1,6 @@
 // Draws each measurement as a dot with its interval, and each formula as a line through its values for the rows.
 import { EXPERIMENTS, type Experiment, type Row } from '../experiments.js';
-import { fixedValues, flagOf, modelLine, variedNames, wordOf, type Plan } from './plan.js';
+import { fixedValues, modelLine, settingOf, variedNames, wordOf, type Plan } from './plan.js';
 
 const [WIDTH, HEIGHT] = [760, 460];
 const PLOT = { left: 70, right: 730, top: 100, bottom: 380 };
@@ -27,25 +27,24 @@ export function chartOf(plan: Plan, rows: readonly Row[]): string {
   const ticks = ticksUpTo(
     factor * Math.max(...rows.flatMap((row) => [row.measured.high, ...Object.values(row.formulas)])),
   );
-  const y = (value: number): number => round(PLOT.bottom - ((PLOT.bottom - PLOT.top) * factor * value) / ticks.at(-1)!);
+  const y = (value: number): number =>
+    round(PLOT.bottom - ((PLOT.bottom - PLOT.top) * factor * value) / Math.max(...ticks));
   const formulas = Object.keys(rows[0]!.formulas);
+  const points = rows.map((row) => ({ ...row, left: x(row.values[axis]!) })).toSorted((a, b) => a.left - b.left);
   const series = [
-    ...Map.groupBy(
-      rows.toSorted((a, b) => a.values[axis]! - b.values[axis]!),
-      ({ values }) => others.map((name) => `${flagOf(name)} ${wordOf(plan.name, name, values[name])}`).join(', '),
-    ),
-  ].map(([label, points], i) => ({ label, points, colour: COLOURS[i % COLOURS.length]! }));
+    ...Map.groupBy(points, ({ values }) => others.map((name) => settingOf(plan, name, values[name])).join(', ')),
+  ].map(([label, own], i) => ({ label, own, colour: COLOURS[i % COLOURS.length] }));
 
-  const drawn = series.flatMap(({ points, colour }) => [
+  const drawn = series.flatMap(({ own, colour }) => [
     ...formulas.map((name, i) => {
-      const corners = points.map(({ values, formulas: of }) => `${x(values[axis]!)},${y(of[name]!)}`);
+      const corners = own.map(({ left, formulas: of }) => `${left},${y(of[name]!)}`);
       // The cap makes a single row's formula visible.
       return `<path d="M${corners.join('L')}h0" stroke="${colour}" stroke-dasharray="${DASHES[i]}" stroke-width="2" stroke-linecap="square" fill="none"/>`;
     }),
-    ...points.map(({ values, measured: { value, low, high } }) => {
-      const left = x(values[axis]!);
-      return `<path d="M${left} ${y(low)}V${y(high)}" stroke="${colour}"/><circle cx="${left}" cy="${y(value)}" r="4" fill="${colour}"/>`;
-    }),
+    ...own.map(
+      ({ left, measured: { value, low, high } }) =>
+        `<path d="M${left} ${y(low)}V${y(high)}" stroke="${colour}"/><circle cx="${left}" cy="${y(value)}" r="4" fill="${colour}"/>`,
+    ),
   ]);
   const legend = [
     `● ${experiment.measures}, with its 95 % interval`,

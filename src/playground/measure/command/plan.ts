@@ -62,13 +62,18 @@ export function wordOf(name: ExperimentName, parameter: string, value: number | 
   return (value === 0 ? parameters[parameter]?.zeroMeans : undefined) ?? String(value);
 }
 
+/** Returns a text such as "eve-delay 30". */
+export function settingOf({ name }: Plan, parameter: string, value: number | undefined): string {
+  return `${flagOf(parameter)} ${wordOf(name, parameter, value)}`;
+}
+
 export function variedNames({ rows }: Plan): string[] {
   return Object.keys(rows[0]!).filter((name) => rows.some((values) => values[name] !== rows[0]![name]));
 }
 
 /** Names a row in a message. */
 export function labelOf(plan: Plan, values: Values): string {
-  const varied = variedNames(plan).map((name) => `${flagOf(name)} ${wordOf(plan.name, name, values[name])}`);
+  const varied = variedNames(plan).map((name) => settingOf(plan, name, values[name]));
   return varied.length === 0 ? 'this row' : `the row with ${varied.join(' and ')}`;
 }
 
@@ -76,7 +81,7 @@ export function labelOf(plan: Plan, values: Values): string {
 export function fixedValues(plan: Plan): string {
   const varied = variedNames(plan);
   const fixed = Object.entries({ ...plan.rows[0], seed: plan.seed }).filter(([name]) => !varied.includes(name));
-  return `With ${fixed.map(([name, value]) => `${flagOf(name)} ${wordOf(plan.name, name, value)}`).join(', ')}`;
+  return `With ${fixed.map(([name, value]) => settingOf(plan, name, value)).join(', ')}`;
 }
 
 export function modelLine({ name }: Plan): string {

@@ -22,7 +22,7 @@ const withStrategy: RunOptions['withStrategy'] = (odds, use) => {
 
 async function measure({ name, values, hasStrategy, ...options }: Task): Promise<void> {
   const all = { ...options, ...(hasStrategy && { withStrategy }) };
-  post({ kind: 'row', row: await runRow(name, values, all, ({ done }) => post({ kind: 'progress', done })) });
+  post({ kind: 'row', row: await runRow(name, values, all, (done) => post({ kind: 'progress', done })) });
 }
 
 port.on('message', (message: ToThread) => {

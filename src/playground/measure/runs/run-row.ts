@@ -25,14 +25,14 @@ const RUNS: Readonly<Record<ExperimentName, (values: Values, run: Run) => Promis
 
 /**
  * Measures one row. Its seed follows from its values, so the row is the same in any table, and rows share no luck.
- * @param onProgress gets provisional rows.
+ * @param onProgress gets the trials so far. Its provisional row reads every block, so that is computed only on request.
  * @throws Error if a node or the strategy fails.
  */
 export async function runRow(
   name: ExperimentName,
   values: Values,
   options: RunOptions,
-  onProgress?: (row: Row) => void,
+  onProgress?: (done: number, row: () => Row) => void,
 ): Promise<Row> {
   const experiment: Experiment = EXPERIMENTS[name];
   const rules = Object.keys(experiment.parameters).flatMap((key) => (key === experiment.size ? [] : values[key]));
@@ -47,7 +47,7 @@ export async function runRow(
   let reportedMs = performance.now();
   const report: Run['report'] = (done, result) => {
     if (onProgress === undefined || done === size || performance.now() - reportedMs < REPORT_MS) return;
-    onProgress(rowOf(done, result()));
+    onProgress(done, () => rowOf(done, result()));
     reportedMs = performance.now();
   };
   return rowOf(size, await RUNS[name](values, { ...options, seed, report }));

@@ -25,7 +25,7 @@ export async function selfish(values: ValuesOf<'selfish'>, run: Run): Promise<Re
   return run.withStrategy(odds, (strategy) => race(values, run, strategy, odds.gamma));
 }
 
-/** @param earlierGamma stands in for gamma if the race has no tie. */
+/** @param earlierGamma is reported as gamma if the race has no tie. */
 async function race(values: ValuesOf<'selfish'>, run: Run, strategy: Strategy, earlierGamma = 0): Promise<Result> {
   const { share, honest, delay, eveDelay, interval, blocks } = values;
   await using testbed = new Testbed({ seed: run.seed, idle: run.runsIdleTime ? 'run' : 'skip' });

@@ -60,7 +60,7 @@ async function measureTravel(testbed: Testbed, miners: readonly Miner[]): Promis
   const firstShare = miners[0]!.share;
   let totalMs = 0;
   for (const [i, source] of sources.entries()) {
-    // The other sources stand for all other miners.
+    // The other sources represent all other miners.
     const weight = i === 0 ? firstShare : (1 - firstShare) / (sources.length - 1);
     const sentMs = testbed.nowMs;
     const ends = testbed.nodes.map(({ chain }, to) =>

@@ -17,7 +17,7 @@ interface TestbedOptions {
   readonly seed: number;
   /**
    * What happens between two blocks, once the nodes agree and no message is under way:
-   * - `skip`: the nodes' clocks stand still, so that the time costs nothing.
+   * - `skip`: the nodes' clocks do not advance, so that the time costs nothing.
    * - `sleep`: only their wall clocks move on, as on a suspended machine. Block times are then true.
    * - `run`: all their timers and heartbeats run, as in a real network.
    */
@@ -34,7 +34,7 @@ export class Testbed implements AsyncDisposable {
   readonly nodes: Node[] = [];
   /** Decides only the mining. The same seed thus gives the same finders, whatever the links and the nodes draw. */
   readonly luck: SeededRandom;
-  /** Runs between two events whenever it is due. Virtual time stands still meanwhile. */
+  /** Runs between two events whenever it is due. No virtual time passes meanwhile. */
   interrupt: { isDue(): boolean; run(): Promise<void> } | undefined;
   readonly #random: SeededRandom;
   readonly #options: TestbedOptions;
@@ -70,8 +70,7 @@ export class Testbed implements AsyncDisposable {
     };
     const env = Object.fromEntries(Object.entries(settings).map(([key, value]) => [`MINICHAIN_${key}`, `${value}`]));
     const config = parseConfig({ env });
-    const write = (line: unknown): void =>
-      void this.#faults.push(typeof line === 'string' ? line : JSON.stringify(line));
+    const write = (line: string): void => void this.#faults.push(line);
     const node = await startCoreNode(
       { ...config, blockchain: { ...config.blockchain, threads: 0 } },
       {
@@ -79,7 +78,7 @@ export class Testbed implements AsyncDisposable {
         random: this.#random.fork(),
         dialer: this.net.dialerOf(name),
         grpcServer: false,
-        logger: pino({ level: 'error', browser: { write } }, { write }),
+        logger: pino({ level: 'error' }, { write }),
       },
     );
     this.net.listen(`${name}:9000`, (channel) => node.peers.acceptInbound(channel));
